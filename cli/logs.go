@@ -38,8 +38,8 @@ input. Each server is diagnosed from its own logs. If it has several, such as
 an audit log, give them similar names or a directory of their own.
 ` + knownReleases(a.specs) + `
 With --spec, logs checks a given run: whether the spec allows its events, and
-whether they violate a safety property. It prints the trace. FILE has a line of
-JSON for each event, as package model/record writes it:
+whether they violate a property. It prints the trace. FILE has a line of JSON
+for each event, as package model/record writes it:
 
     {"action":"Grant","args":{"client":"1"},"state":{"Granted":"true"}}
 
@@ -47,9 +47,10 @@ Each process may have a file of its own. FILE may also be a trace that check has
 written with -o FILE.itf.json; give the same scenario, settings and fixes.
 
 The exit code is 12 if the logs show a bug or the spec does not allow the run.
-It is 20 if the logs do not suffice, or if only some of the behaviours that
-match the run violate a property. It is 2 if a line of the run is malformed or
-names something that the spec lacks. The other codes are those of check.`,
+It is 20 if the logs do not suffice, or if a verdict on the run is incomplete,
+as when only some matching behaviours violate a property. It is 2 if a line of
+the run is malformed, is cut off, or names something that the spec lacks. The
+other codes are those of check.`,
 		Example: `  {mc} logs om1.log om2.log.gz om3.log
   {mc} logs --spec {spec} trace.jsonl`,
 	}

@@ -133,8 +133,8 @@ func report(r *result.Search) string {
 
 // Accepts validates a trace: the events that a program has written with [mc/model/record], one JSON object
 // per line. It fails the test unless a behaviour of the spec explains them, and names the first event that
-// does not fit. It also fails if a line is no event, or if the events leave too many states possible. The
-// time is linear in the number of events if few states are possible at a time.
+// does not fit. It also fails if a line is no event or is cut off, or if the events leave too many states
+// possible. The time is linear in the number of events if few states are possible at a time.
 //
 // The program writes no events for the internal actions. They can happen at any time. The method is that of
 // Cirstea, Kuppe, Loillier and Merz, "Validating traces of distributed programs against TLA+ specifications", 2024.

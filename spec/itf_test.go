@@ -45,12 +45,13 @@ func TestITFRoundTrip(t *testing.T) {
 					t.Errorf("%s, %s: got another behaviour, or several", e.Name, want.Property)
 				}
 				got := search.Result(want.Property)
-				// One run cannot violate a witness, and may leave open whether something stays possible.
-				if want.Kind == machine.Witness || want.Kind == machine.AlwaysPossible && got == nil {
+				// After a run, mc searches fewer states for a goal than a check may.
+				undecided := want.Kind == machine.AlwaysPossible && got != nil && got.Verdict == result.Incomplete
+				if want.Kind == machine.Witness { // one run cannot violate it
 					if got != nil || len(search.LeftOut) != 1 {
 						t.Errorf("%s, %s: got %+v, want it left out", e.Name, want.Property, got)
 					}
-				} else if want.Fails() && (got == nil || !got.Fails() || got.Steps != want.Steps) {
+				} else if want.Fails() && !undecided && (got == nil || !got.Fails() || got.Steps != want.Steps) {
 					t.Errorf("%s, %s: got %+v, want a violation after %d steps", e.Name, want.Property, got, want.Steps)
 				}
 				seen[e.Name] = true

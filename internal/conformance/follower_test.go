@@ -279,7 +279,8 @@ func TestRejections(t *testing.T) {
 		{"no such field", `{"state":{"Colour":"red"}}`, "line 1: no such field: Colour; have Open, Locked, Opened"},
 		{"two events", `{"action":"Push"} {"action":"Close"}`, "line 1: want one event in each line"},
 		{"no JSON", "\n{\n", "line 2: invalid JSON: unexpected EOF"},
-		{"a program that was stopped", `{"action":"Push"}` + "\n" + `{"action":"Clo`, ""},
+		{"a program that was stopped", `{"action":"Push"}` + "\n" + `{"action":"Clo`,
+			"line 2: the file ends in the middle of an event; remove this line to check the others"},
 		{"a typing error", `{"aktion":"Push"}`, `line 1: no such key: aktion; have action, args, state, call`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

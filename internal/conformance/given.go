@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 	"mc/internal/machine/supervise"
+	"mc/internal/machine/temporal"
 	"mc/model/result"
 )
 
@@ -37,9 +39,9 @@ type File struct {
 // matching behaviours violate the properties. If none matches all events, it checks those that match the most.
 //
 // The first result is [Match]. A property is Violated if all these behaviours violate it, NotViolated if none does, and
-// otherwise Incomplete. Invariants, step invariants and freedom from deadlock are checked. So are temporal properties if
-// the run is a lasso, or violates them whatever follows. The others are in LeftOut. The error is about the contents of
-// the files, usually an [*InputError].
+// otherwise Incomplete. A behaviour violates "always possible" if it gets to a dead end, and a formula if it does so
+// whatever follows, or is a fair lasso that does. Witnesses are in LeftOut, and so are the formulas that a run without a
+// loop has not violated. The error is about the contents of the files, usually an [*InputError].
 func CheckRun(m *machine.Machine, internal []string, properties []int, files ...File) (*result.Search, error) {
 	f, err := newFollower(m, internal)
 	if err != nil {
@@ -54,16 +56,18 @@ func CheckRun(m *machine.Machine, internal []string, properties []int, files ...
 	search := result.NewSearch(m, []int{})
 	search.Given = &result.Given{Events: len(g.entries)}
 	for _, i := range properties {
-		switch p := &m.Properties[i]; {
-		case p.Kind == machine.Invariant, p.Kind == machine.StepInvariant, p.Kind == machine.NoDeadlock:
-			g.safety = append(g.safety, i)
-		case p.Kind.Temporal():
-			g.temporal = append(g.temporal, i)
-		default:
+		p := &m.Properties[i]
+		if p.Kind == machine.Witness {
 			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "not a safety property"})
+			continue
 		}
+		checked := runProperty{index: i}
+		if p.Kind == machine.Formula { // no finite behaviour violates the other kinds of formula
+			checked.automaton = p.Monitor.NewAutomaton()
+		}
+		g.properties = append(g.properties, checked)
 	}
-	g.evaluator, g.stepEvaluator = m.NewEvaluator(g.safety), m.WithStepsOfRefinements().NewEvaluator(g.safety)
+	g.evaluator, g.stepEvaluator = m.NewEvaluator(properties), m.WithStepsOfRefinements().NewEvaluator(properties)
 	workers := []*machine.Worker{f.eval, f.internalWorker, g.evaluator.Worker, g.stepEvaluator.Worker}
 	checked := *search // after a hang, the goroutine may still write to it
 	if fault := supervise.Run(m, workers, stepTimeout, func() { g.check(&checked) }); fault != nil {
@@ -87,23 +91,43 @@ type givenRun struct {
 	files   []File
 	initial Event // its reading is that of the first state
 	loop    int   // as in machine.Behaviour
+	drifts  bool  // whether the file has a loop that closes only up to the view; then loop is NoLoop
 
-	safety, temporal []int
-	evaluator        *machine.Evaluator
-	stepEvaluator    *machine.Evaluator // for the states after the first
-	cut              []*prefix          // those outside the bound of the spec, whose internal steps are not followed
-	fault            *machine.Behaviour // leads to the first fault of the spec
-	err              error              // why the search has ended early
+	properties    []runProperty
+	evaluator     *machine.Evaluator
+	stepEvaluator *machine.Evaluator // for the states after the first
+	cut           []*prefix          // those outside the bound of the spec, whose internal steps are not followed
+	fault         *machine.Behaviour // leads to the first fault of the spec
+	err           error              // why the search has ended early
 }
 
-// A prefix is a finite behaviour that matches some events. It stands for all that end in the same moment and violate the
-// same properties.
+// runProperty is a property that is checked along a run.
+type runProperty struct {
+	index     int // in the machine
+	automaton *temporal.Automaton
+	unknown   string // why it is not known whether some matching behaviour ends in a dead end, or ""
+}
+
+// A prefix is a finite behaviour that matches some events. It stands for all that have the same key.
 type prefix struct {
 	moment
-	violated string // a byte for each safety property: 1 if it is violated, and otherwise 0
-	several  bool   // whether it was reached in more than one way
+	violated []byte             // for each of givenRun.properties: 1 if it is violated, and otherwise 0
+	cases    [][]temporal.State // for each of them: the states of its automaton that can still lead to a violation
+	several  bool               // whether it was reached in more than one way
 	before   *prefix
 	by       machine.Label
+}
+
+// key identifies all that later events and verdicts depend on.
+func (p *prefix) key() string {
+	key := slices.Clone(p.violated)
+	for _, cases := range p.cases {
+		key = binary.AppendUvarint(key, uint64(len(cases)))
+		for _, c := range cases {
+			key = binary.AppendUvarint(key, uint64(c))
+		}
+	}
+	return string(key) + p.moment.key()
 }
 
 // readFiles reads all files. It returns an error if one is invalid, or if they have no events.
@@ -223,24 +247,20 @@ func (g *givenRun) add(l *level, p *prefix) {
 			return
 		}
 	}
-	violated := make([]byte, len(g.safety))
-	var from []byte
-	evaluator := g.evaluator
+	p.violated, p.cases = make([]byte, len(g.properties)), make([][]temporal.State, len(g.properties))
 	if p.before != nil {
-		from, evaluator = p.before.state, g.stepEvaluator
-		copy(violated, p.before.violated)
+		copy(p.violated, p.before.violated)
 	}
-	for i, property := range g.safety {
+	for i := range g.properties {
 		// A fault in a property leaves the behaviours as they are, so the other properties can still be checked.
-		if reached, fault := evaluator.Reaches(machine.Goal{Property: property}, from, p.state); fault != nil {
+		if violated, fault := g.checkLastStep(i, p); fault != nil {
 			_ = g.noteFault(p, fault)
-		} else if reached {
-			violated[i] = 1
+		} else if violated {
+			p.violated[i] = 1
 		}
 	}
-	p.violated = string(violated)
 
-	key := p.violated + p.key()
+	key := p.key()
 	if same := l.byKey[key]; same != nil {
 		same.several = true
 		return
@@ -252,6 +272,43 @@ func (g *givenRun) add(l *level, p *prefix) {
 	if len(l.prefixes) > maxPossible {
 		g.err = errTooMany
 	}
+}
+
+// checkLastStep reports whether the last step or state of p violates the i-th property, and sets p.cases[i]. It does not
+// look for dead ends.
+func (g *givenRun) checkLastStep(i int, p *prefix) (violated bool, _ *machine.Fault) {
+	goal := machine.Goal{Property: g.properties[i].index}
+	switch property := &g.m.Properties[goal.Property]; {
+	case property.Kind.Temporal():
+		values, fault := g.evaluator.Values(goal.Property, p.state) // also without an automaton, to find faults
+		if fault != nil || g.properties[i].automaton == nil {
+			return false, fault
+		}
+		return p.advance(i, g.properties[i].automaton, values), nil
+	case p.before == nil:
+		return g.evaluator.Reaches(goal, nil, p.state)
+	case !property.AppliesToLabel(p.by): // even if one of its actions leads to the same state
+		return false, nil
+	}
+	return g.stepEvaluator.Reaches(goal, p.before.state, p.state)
+}
+
+// advance sets p.cases[i], given the values of the predicates in the last state. It reports whether the formula becomes
+// violated there, whatever follows.
+func (p *prefix) advance(i int, a *temporal.Automaton, values temporal.Values) (violated bool) {
+	var cases []temporal.State
+	if p.before == nil {
+		cases = a.Begin(values)
+	} else {
+		for _, c := range p.before.cases[i] {
+			cases = append(cases, a.Next(c, values))
+		}
+	}
+	if slices.Contains(cases, temporal.Lost) {
+		return true
+	}
+	p.cases[i] = slices.DeleteFunc(cases, func(c temporal.State) bool { return c == temporal.Safe })
+	return false
 }
 
 // noteFault records a fault of the spec at the end of p, unless there is an earlier one. It returns the fault.
@@ -279,10 +336,11 @@ func (g *givenRun) check(search *result.Search) {
 	if g.cut != nil && g.err == nil {
 		g.err = errors.New("internal steps leave the bound of the spec")
 	}
+	g.markDeadEnds(ends)
 	var shown *prefix
 	if ends != nil {
 		// Show the first behaviour that violates the most properties, so that a possible violation is seen.
-		violations := func(p *prefix) int { return strings.Count(p.violated, "\x01") }
+		violations := func(p *prefix) int { return bytes.Count(p.violated, []byte{1}) }
 		shown = slices.MaxFunc(ends, func(p, q *prefix) int { return violations(p) - violations(q) })
 		search.Given.Matched = ends[len(ends)-1].taken
 		search.Given.Several = len(ends) > 1
@@ -297,9 +355,6 @@ func (g *givenRun) check(search *result.Search) {
 		match.Steps = search.Given.Matched + 1
 	}
 	search.Results = []result.Result{match}
-	for i := range g.safety {
-		search.Results = append(search.Results, g.safetyResult(i, slices.Concat(ends, g.cut), shown))
-	}
 
 	var b *machine.Behaviour
 	if shown != nil {
@@ -308,15 +363,18 @@ func (g *givenRun) check(search *result.Search) {
 			b.Loop = g.loop
 		}
 	}
-	for _, property := range g.temporal {
-		p := &g.m.Properties[property]
-		if g.loop != machine.NoLoop && p.Formula != nil {
-			search.Results = append(search.Results, g.temporalResult(property, b, search.Given.Several))
-		} else if r, refuted := g.refutation(property, b, search.Given.Several); refuted {
-			search.Results = append(search.Results, r)
-		} else {
-			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "the steps shown do not decide it"})
+	for i, property := range g.properties {
+		r, p := g.finiteResult(i, slices.Concat(ends, g.cut), shown), &g.m.Properties[property.index]
+		if p.Formula != nil && (g.loop != machine.NoLoop || g.drifts) {
+			// A violation by the finite steps stands, since they also have a fair continuation.
+			if lasso := g.lassoResult(property.index, b, search.Given.Several); lasso.Fails() || !r.Fails() {
+				r = lasso
+			}
+		} else if p.Formula != nil && r.Verdict == result.NotViolated {
+			search.LeftOut = append(search.LeftOut, result.LeftOut{Property: p.Name, Reason: "it depends on what follows the run"})
+			continue
 		}
+		search.Results = append(search.Results, r)
 	}
 	switch {
 	case g.fault != nil:
@@ -327,6 +385,24 @@ func (g *givenRun) check(search *result.Search) {
 	if b != nil && g.fault == nil {
 		search.Given.Trace = describe.TraceOfEnd(g.m, b, maxShown)
 		search.Given.Trace.Meaning = summary(search)
+	}
+}
+
+// markDeadEnds adds the violations of "always possible" to the ends of the matching behaviours. Their last states
+// suffice, since every step from a dead end leads to a dead end.
+func (g *givenRun) markDeadEnds(ends []*prefix) {
+	for i := range g.properties {
+		property := &g.properties[i]
+		if g.m.Properties[property.index].Kind != machine.AlwaysPossible {
+			continue
+		}
+		var outlooks []outlook
+		outlooks, property.unknown = g.searchGoal(property.index, ends)
+		for n, o := range outlooks {
+			if o == deadEnd {
+				ends[n].violated[i] = 1
+			}
+		}
 	}
 }
 
@@ -382,37 +458,62 @@ func (g *givenRun) matchResult(ends []*prefix, matches bool) result.Result {
 	return r
 }
 
-// safetyResult returns the result for the i-th safety property. shown is one of the ends, or nil if there are none.
-func (g *givenRun) safetyResult(i int, ends []*prefix, shown *prefix) result.Result {
+// finiteResult returns the result for the i-th property without regard to a loop. shown is one of the ends, or nil if there
+// are none.
+func (g *givenRun) finiteResult(i int, ends []*prefix, shown *prefix) result.Result {
+	property := g.properties[i]
 	violates := func(p *prefix) bool { return p != nil && p.violated[i] == 1 }
 	some := slices.ContainsFunc(ends, violates)
-	all := some && !slices.ContainsFunc(ends, func(p *prefix) bool { return !violates(p) })
-	first := shown // the shortest part of it that violates the property
-	for violates(first) && violates(first.before) {
-		first = first.before
-	}
+	all := violates(shown) && !slices.ContainsFunc(ends, func(p *prefix) bool { return !violates(p) })
 	uncertain := "some matching behaviours violate it, and others do not"
 	if g.err != nil || g.fault != nil { // later events may exclude either kind
 		uncertain = "some behaviours that match the events so far violate it"
+	} else if property.unknown != "" {
+		uncertain = "some matching behaviours violate it, and others may not"
 	}
 	switch {
 	case all:
-		return g.violation(g.safety[i], first.behaviour())
+		return g.violation(property.index, g.firstViolation(i, shown))
 	case violates(shown):
-		return g.undecided(g.safety[i], fmt.Sprintf("%s; the one shown does after %s", uncertain,
-			plain.Count(first.behaviour().Steps(), "step")))
+		return g.undecided(property.index, fmt.Sprintf("%s; the one shown does after %s", uncertain,
+			plain.Count(g.firstViolation(i, shown).Steps(), "step")))
 	case some:
-		return g.undecided(g.safety[i], uncertain+"; check it alone to see one that does")
+		return g.undecided(property.index, uncertain+"; check it alone to see one that does")
 	case ends == nil || g.err != nil || g.fault != nil:
-		return g.undecided(g.safety[i], "it was not checked on the whole run")
+		return g.undecided(property.index, "it was not checked on the whole run")
+	case property.unknown != "":
+		return g.undecided(property.index, property.unknown)
 	}
-	return g.notViolated(g.safety[i])
+	return g.notViolated(property.index, "")
 }
 
-// temporalResult returns the result for a temporal property on b, which may be nil. A lasso that is not fair violates
-// nothing.
-func (g *givenRun) temporalResult(property int, b *machine.Behaviour, several bool) result.Result {
-	if b == nil || b.Loop == machine.NoLoop || several || g.fault != nil {
+// firstViolation returns the shortest beginning of p that is known to violate the i-th property, as p does.
+func (g *givenRun) firstViolation(i int, p *prefix) *machine.Behaviour {
+	var beginnings []*prefix
+	for ; p != nil; p = p.before {
+		beginnings = append(beginnings, p)
+	}
+	slices.Reverse(beginnings)
+	property := g.properties[i].index
+	first := sort.Search(len(beginnings)-1, func(n int) bool {
+		if g.m.Properties[property].Kind == machine.AlwaysPossible {
+			outlooks, _ := g.searchGoal(property, beginnings[n:n+1])
+			return outlooks[0] == deadEnd
+		}
+		return beginnings[n].violated[i] == 1
+	})
+	return beginnings[first].behaviour()
+}
+
+// lassoResult returns the result for a formula on b, which may be nil. A lasso that is not fair violates nothing.
+func (g *givenRun) lassoResult(property int, b *machine.Behaviour, several bool) result.Result {
+	if g.fault != nil {
+		return g.undecided(property, "the spec has an error")
+	}
+	if g.drifts {
+		return g.undecided(property, "the loop closes only up to the view, which one run cannot verify")
+	}
+	if b == nil || b.Loop == machine.NoLoop || several {
 		return g.undecided(property, "the run does not match exactly one lasso")
 	}
 	err := g.evaluator.VerifyPrefix(b, b.Steps(), machine.Goal{Property: property})
@@ -420,30 +521,10 @@ func (g *givenRun) temporalResult(property int, b *machine.Behaviour, several bo
 		g.fault = &machine.Behaviour{States: b.States, Labels: b.Labels, Loop: machine.NoLoop, Fault: fault}
 		return g.undecided(property, "the spec has an error")
 	}
-	if err != nil {
-		return g.notViolated(property)
+	if err != nil { // it says whether the lasso is unfair or satisfies the formula
+		return g.notViolated(property, err.Error())
 	}
 	return g.violation(property, b)
-}
-
-// refutation returns the result for a temporal property that b, which may be nil, violates whatever follows.
-func (g *givenRun) refutation(property int, b *machine.Behaviour, several bool) (_ result.Result, refuted bool) {
-	if b == nil || g.fault != nil {
-		return result.Result{}, false
-	}
-	first := func(steps int) *machine.Behaviour {
-		return &machine.Behaviour{States: b.States[:steps+1], Labels: b.Labels[:steps], Loop: machine.NoLoop}
-	}
-	refutes := func(steps int) bool {
-		return g.evaluator.VerifyPrefix(first(steps), steps, machine.Goal{Property: property}) == nil
-	}
-	switch {
-	case !refutes(b.Steps()):
-		return result.Result{}, false
-	case several || g.err != nil:
-		return g.undecided(property, "the behaviour shown violates it, but others may match"), true
-	}
-	return g.violation(property, first(sort.Search(b.Steps(), refutes))), true
 }
 
 func (g *givenRun) violation(property int, b *machine.Behaviour) result.Result {
@@ -465,9 +546,9 @@ func (g *givenRun) undecided(property int, reason string) result.Result {
 	return r
 }
 
-// notViolated leaves out the meaning of the property, since that is a statement about all behaviours.
-func (g *givenRun) notViolated(property int) result.Result {
+// notViolated replaces the meaning of the property, which is a statement about all behaviours, by a note.
+func (g *givenRun) notViolated(property int, note string) result.Result {
 	r := result.New(&g.m.Properties[property], result.NotViolated)
-	r.Meaning = ""
+	r.Meaning = note
 	return r
 }

@@ -17,13 +17,19 @@ import (
 )
 
 // TestGivenRunNaive compares CheckRun with a search for each property on its own, for random machines and runs in one or
-// two files. The last event of the second file may be a call that does not return.
+// two files. The last event of the second file may be a call that does not return. The view of the machines is
+// wrong, which must not matter.
 func TestGivenRunNaive(t *testing.T) {
-	machines := testenv.Size[uint64](500, 10000)
+	machines := testenv.Size[uint64](400, 10000)
 	seen := map[string]int{}
+	enough := maxGoalSearchBytes
+	defer func() { maxGoalSearchBytes = enough }()
 	for n := range machines {
 		r := rand.New(rand.NewPCG(*seed, n))
-		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
+		spec := machinetest.RandomSpec(r)
+		monitors := addRunProperties(r, spec)
+		entry := model.Define("random", "a test", func(*model.Config) *model.Spec[machinetest.Random] { return spec })
+		m := machinetest.New(t, entry, model.Selection{})
 		if len(m.Init) == 0 {
 			continue
 		}
@@ -41,14 +47,32 @@ func TestGivenRunNaive(t *testing.T) {
 		if last := len(logs[1]) - 1; last >= 0 && r.IntN(2) == 0 {
 			logs[1][last].Call = 1
 		}
-		search, err := CheckRun(m, internal, m.Requested(nil), File{"a", written(t, logs[0])}, File{"b", written(t, logs[1])})
+		maxGoalSearchBytes = enough
+		if r.IntN(8) == 0 {
+			maxGoalSearchBytes = r.IntN(1000)
+		}
+		wrongView := *spec
+		wrongView.View = func(s *machinetest.Random) { s.N &^= 1 }
+		viewed := machinetest.New(t, model.Define("viewed", "a test", func(*model.Config) *model.Spec[machinetest.Random] {
+			return &wrongView
+		}), model.Selection{})
+		search, err := CheckRun(viewed, internal, m.Requested(nil), File{"a", written(t, logs[0])}, File{"b", written(t, logs[1])})
 		if err != nil {
 			t.Fatalf("-seed %d, machine %d: %v", *seed, n, err)
 		}
-		for _, got := range search.Results[1:] {
-			want, matches := naiveVerdict(m, logs, internal, &m.Properties[m.Property(got.Property)])
+		for i := range m.Properties {
+			p := &m.Properties[i]
+			if p.Kind == machine.Witness {
+				continue
+			}
+			got := search.Result(p.Name)
+			if got == nil && p.Formula != nil { // it is left out
+				got = &result.Result{Property: p.Name, Kind: p.Kind, Verdict: result.NotViolated}
+			}
+			want, matches := naiveVerdict(m, logs, internal, p, monitors[p.Name])
 			cut := strings.Contains(search.Incomplete, "bound")
-			if cut && got.Verdict == result.Incomplete {
+			lacksMemory := p.Kind == machine.AlwaysPossible && maxGoalSearchBytes < enough
+			if (cut || lacksMemory) && got.Verdict == result.Incomplete {
 				continue
 			}
 			if got.Verdict != want || search.Result(Match).Fails() == matches && (matches || !cut) {
@@ -56,9 +80,10 @@ func TestGivenRunNaive(t *testing.T) {
 					got.Verdict, search.Result(Match).Verdict, want, matches)
 			}
 			if want == result.Violated {
-				goal := machine.Goal{Property: m.Property(got.Property)}
-				if err := m.NewEvaluator(nil).VerifyPrefix(got.Behaviour, got.Steps, goal); err != nil {
-					t.Fatalf("-seed %d, machine %d, %s: %v", *seed, n, got.Property, err)
+				// Verify takes a step for a pair of states, so with Of it may see an earlier violation.
+				steps, err := m.StepsToGoal(got.Behaviour, machine.Goal{Property: i})
+				if err != nil || steps != got.Steps && p.Of == nil && !lacksMemory {
+					t.Fatalf("-seed %d, machine %d, %s: got %d steps, want %d: %v", *seed, n, p.Name, got.Steps, steps, err)
 				}
 			}
 			seen[fmt.Sprint(want, ", match ", matches)]++
@@ -66,18 +91,75 @@ func TestGivenRunNaive(t *testing.T) {
 		}
 	}
 	t.Log(seen)
-	if want := 3 * (2 + 3); len(seen) != want {
+	if want := 3 * (2 + 5); len(seen) != want {
 		t.Errorf("got %d combinations of a verdict with a match or a kind of property, want %d", len(seen), want)
 	}
 }
 
-// naiveVerdict follows every behaviour that matches some events of two logs, and notes whether it has violated p.
-func naiveVerdict(m *machine.Machine, logs [2][]record.Event, internal []string, p *machine.Property) (_ result.Verdict, matches bool) {
+// A naiveMonitor reads the states of a behaviour, and reports whether they violate a formula whatever follows. Its memory
+// is 0 at first.
+type naiveMonitor func(memory uint8, s *machinetest.Random) (_ uint8, violated bool)
+
+// addRunProperties adds random properties of the kinds that RandomSpec lacks. It returns a monitor for each formula.
+func addRunProperties(r *rand.Rand, spec *model.Spec[machinetest.Random]) map[string]naiveMonitor {
+	type state = machinetest.Random
+	mostly := func() func(*state) bool {
+		states := r.Uint64() | r.Uint64()
+		return func(s *state) bool { return states>>s.N&1 == 1 }
+	}
+	p, q := mostly(), mostly()
+	nowP, nowQ := model.Now(p), model.Now(q)
+	spec.Properties = append(spec.Properties,
+		model.EveryStep("Of", func(s, t *state) bool { return p(s) && q(t) }).Of([]string{"A0", "B0", "C0"}[r.IntN(3)]),
+		model.AlwaysPossible("Possible", func(s *state) bool { return !p(s) }),
+		model.Temporal("Either", nowP.Always().Or(nowQ.Always())),
+		model.Temporal("After", nowP.Not().Implies(nowQ.Always()).Always().And(nowP.Eventually())))
+	const sawNotP, sawNotQ = 1, 2
+	note := func(memory uint8, s *state) uint8 {
+		if !p(s) {
+			memory |= sawNotP
+		}
+		if !q(s) {
+			memory |= sawNotQ
+		}
+		return memory
+	}
+	return map[string]naiveMonitor{
+		"Either": func(memory uint8, s *state) (uint8, bool) {
+			memory = note(memory, s)
+			return memory, memory == sawNotP|sawNotQ
+		},
+		"After": func(memory uint8, s *state) (uint8, bool) {
+			memory = note(memory, s) & sawNotP
+			return memory, memory != 0 && !q(s)
+		},
+	}
+}
+
+// naiveOutlook visits all states that follow one.
+func naiveOutlook(m *machine.Machine, p *machine.Property, state []byte) (o outlook) {
+	for visit := range m.NewWorker().Search(m.NewTree(state)) {
+		if p.P(m.Scratch(visit.State)) {
+			return reachesGoal
+		}
+		if !visit.Within {
+			o = unknown
+		}
+	}
+	return o
+}
+
+// naiveVerdict follows every behaviour that matches some events of two logs, and notes whether it has violated p. The
+// monitor is nil unless p is a formula.
+func naiveVerdict(
+	m *machine.Machine, logs [2][]record.Event, internal []string, p *machine.Property, monitor naiveMonitor,
+) (_ result.Verdict, matches bool) {
 	type at struct {
 		state    string
 		taken    [2]int
 		unread   *record.Event // whose fields are still to be compared
 		violated bool
+		memory   uint8
 	}
 	w := m.NewWorker()
 	seen := map[at]bool{}
@@ -93,7 +175,12 @@ func naiveVerdict(m *machine.Machine, logs [2][]record.Event, internal []string,
 		}
 		terminal, _ := w.Terminal(state)
 		a.violated = a.violated || p.Kind == machine.Invariant && !p.P(m.Scratch(state)) ||
-			p.Kind == machine.NoDeadlock && within && stuck && !terminal
+			p.Kind == machine.NoDeadlock && within && stuck && !terminal ||
+			p.Kind == machine.AlwaysPossible && naiveOutlook(m, p, state) == deadEnd
+		if monitor != nil {
+			memory, violated := monitor(a.memory, m.Decode(state).(*machinetest.Random))
+			a.memory, a.violated = memory, a.violated || violated
+		}
 		if seen[a] {
 			return
 		}
@@ -102,18 +189,19 @@ func naiveVerdict(m *machine.Machine, logs [2][]record.Event, internal []string,
 			v, has := a.unread.State[f.Name]
 			return has && v != f.Value
 		}) {
-			follow(at{a.state, a.taken, nil, a.violated})
+			follow(at{a.state, a.taken, nil, a.violated, a.memory})
 		}
 		for l, to := range steps {
 			in := m.Instance(nil, l)
-			violated := a.violated || p.Kind == machine.StepInvariant && to != a.state && !p.Step(m.Scratch(state), m.Scratch(aligned(m, to)))
+			applies := p.Kind == machine.StepInvariant && to != a.state && (p.Of == nil || p.Of[0] == in.Action)
+			violated := a.violated || applies && !p.AnyStep(m.Scratch(state), m.Scratch(aligned(m, to)))
 			if slices.Contains(internal, in.Action) {
-				follow(at{to, a.taken, a.unread, violated})
+				follow(at{to, a.taken, a.unread, violated, a.memory})
 			}
 			for i, log := range logs {
 				if taken := a.taken; a.unread == nil && taken[i] < len(log) && fits(&log[taken[i]], in) {
 					taken[i]++
-					follow(at{to, taken, &log[a.taken[i]], violated})
+					follow(at{to, taken, &log[a.taken[i]], violated, a.memory})
 				}
 			}
 		}
@@ -137,6 +225,9 @@ func naiveVerdict(m *machine.Machine, logs [2][]record.Event, internal []string,
 			outcomes, best = map[bool]bool{}, rank
 		}
 		outcomes[a.violated] = true
+		if p.Kind == machine.AlwaysPossible && naiveOutlook(m, p, aligned(m, a.state)) == unknown {
+			outcomes[true] = true // beside false
+		}
 	}
 	switch {
 	case !outcomes[true]:
@@ -271,10 +362,10 @@ func TestGivenRunKinds(t *testing.T) {
 		internal []string
 		want     string
 	}{
-		{take + `{"action":"Inc"}`, nil, "not violated 0, not violated 0, "},
+		{take + `{"action":"Inc"}`, nil, "not violated 0, not violated 0, not violated 0, "},
 		{take + `{"action":"Jump"}` + "\n" + `{"action":"Inc"}`, nil, "not violated 0, violated 2, violated 2, violated 2, "},
-		{`{"action":"Inc","state":{"N":"2"}}`, nil, "not violated 0, violated 0, "},
-		{take, []string{"Inc"}, "not violated 0, incomplete 0, "},
+		{`{"action":"Inc","state":{"N":"2"}}`, nil, "not violated 0, violated 0, incomplete 0, "},
+		{take, []string{"Inc"}, "not violated 0, incomplete 0, incomplete 0, incomplete 0, "},
 	} {
 		search, err := CheckRun(m, c.internal, m.Requested(nil), File{"f", strings.NewReader(c.file)})
 		if err != nil {
@@ -286,6 +377,74 @@ func TestGivenRunKinds(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", c.file, got, c.want)
+		}
+	}
+}
+
+// TestGivenRunTemporal has what random machines lack: faults, clocks, many states after a dead end, and lassos.
+func TestGivenRunTemporal(t *testing.T) {
+	type state struct {
+		N, Clock uint8
+		Work     uint16
+	}
+	is := func(n uint8) func(*state) bool { return func(s *state) bool { return s.N == n } }
+	const plain, panics, ticks, overflows, works, fails = 1, 2, 3, 4, 5, 6 // what happens if N has this value
+	m := machinetest.New(t, model.Define("temporal", "a test", func(*model.Config) *model.Spec[state] {
+		panicking := func(s *state) bool { return s.N != panics || []bool{}[s.N] }
+		return &model.Spec[state]{
+			Init: []state{{}},
+			Actions: []model.Action[state]{
+				model.Act1("Set", model.Between[uint8]("n", plain, fails), func(s *state, _ uint8) bool { return s.N == 0 },
+					func(s *state, n uint8) { s.N = n }),
+				model.Act("Back", is(plain), func(s *state) { s.N = 0 }).Fair(model.Weak),
+				model.Act("Tick", is(ticks), func(s *state) { s.Clock++ }),
+				model.Act("Count", is(overflows), func(s *state) { s.Work += 1000 }),
+				model.Act("Work", is(works), func(s *state) { s.Work = (s.Work + 1) % 60000 }),
+				model.Act("Fail", is(fails), func(s *state) { s.N = panics }),
+			},
+			Properties: []model.Property[state]{
+				model.AlwaysPossible("Home", is(0)),
+				model.AlwaysPossible("PanicsLater", func(s *state) bool { return !panicking(s) }),
+				model.Temporal("Panics", model.Now(panicking).Always()),
+				model.Eventually("PanicsEventually", panicking),
+				model.Temporal("Stays", model.Now(is(0)).Always()),
+				model.AlwaysEventually("Returns", is(0)),
+				model.EveryStep("NeverTwo", func(_, _ *state) bool { return false }).Of("Set(n=2)"),
+			},
+			View: func(s *state) { s.Clock = 0 },
+		}
+	}), model.Selection{})
+	set := func(n int) string { return fmt.Sprintf(`{"action":"Set","args":{"n":%d}}`, n) }
+	const tick = `"states":[{},{"N":3},{"Clock":1}]}`
+	for _, c := range []struct{ property, file, want string }{
+		{"Home", set(plain), "not violated"},
+		{"Home", set(works) + "\n" + `{"action":"Work"}`, "violated after 1"},
+		{"Home", set(ticks), "incomplete after 0: a field that the view hides overflows"},
+		{"Home", set(overflows), "fault after 66"},
+		{"PanicsLater", set(fails), "fault after 2"},
+		{"Panics", set(panics), "fault after 1"},
+		{"PanicsEventually", set(panics), "fault after 1"},
+		{"NeverTwo", set(plain), "not violated"},
+		{"NeverTwo", set(2), "violated after 1"},
+		{"Returns", set(plain), "left out"},
+		{"Returns", `{"states":[{},{"N":1}],"loop":1}`, "not violated after 0: the loop is not fair"},
+		{"Stays", `{"states":[{},{"N":1}],"loop":1}`, "violated after 1"},
+		{"Returns", `{"states":[{},{"N":2}],"loop":1}`, "violated after 1"},
+		{"Returns", `{"#meta":{"loopUpToView":1},` + tick, "incomplete after 0: the loop closes only up to the view"},
+		{"Stays", `{"#meta":{"loopUpToView":1},` + tick, "violated after 1"},
+	} {
+		search, err := CheckRun(m, nil, []int{m.Property(c.property)}, File{"f", strings.NewReader(c.file)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := "left out"
+		if search.Fault != nil {
+			got = fmt.Sprint("fault after ", search.Fault.Steps())
+		} else if r := search.Result(c.property); r != nil {
+			got = fmt.Sprintf("%s after %d: %s%s", r.Verdict, r.Steps, r.Reason, r.Meaning)
+		}
+		if !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s on %s: got %q, want %q", c.property, c.file, got, c.want)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func isITF(in *bufio.Reader) bool {
 // readITF reads a behaviour as [describe.ITF] writes it. Each state but the first becomes an entry.
 func (g *givenRun) readITF(name string, in io.Reader) error {
 	var file struct {
-		Meta         any `json:"#meta"`
+		Meta         map[string]any `json:"#meta"`
 		Params, Vars any
 		States       []map[string]any
 		Loop         *int
@@ -58,6 +58,7 @@ func (g *givenRun) readITF(name string, in io.Reader) error {
 			return &InputError{fmt.Sprint(name, ": state ", i), err}
 		}
 	}
+	_, g.drifts = file.Meta["loopUpToView"]
 	if file.Loop != nil {
 		last := len(file.States) - 1
 		if g.loop = *file.Loop; g.loop < 0 || g.loop > last || !reflect.DeepEqual(file.States[g.loop], file.States[last]) {

@@ -42,8 +42,6 @@ func (e *InputError) Error() string { return e.Place + ": " + e.Err.Error() }
 
 func (e *InputError) Unwrap() error { return e.Err }
 
-var errCutOff = errors.New("the file ends in the middle of an event")
-
 // checkNames returns an error for the least key of values that is not among the names of some kind.
 func checkNames[V any](kind machine.NameKind, values map[string]V, names []string) error {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
@@ -56,8 +54,7 @@ func checkNames[V any](kind machine.NameKind, values map[string]V, names []strin
 
 // ValidateTrace reads the traces of some processes and checks whether a behaviour of m explains them. Only the
 // events of the same trace have an order. The internal actions leave no events. It returns the number
-// of events read. The error is a *Rejection if there is no such behaviour. It ignores an incomplete last line, which a
-// program leaves if it is stopped.
+// of events read. The error is a *Rejection if there is no such behaviour.
 func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (events int, err error) {
 	f, err := New(m, internal)
 	if err != nil {
@@ -66,9 +63,7 @@ func ValidateTrace(m *machine.Machine, internal []string, traces ...io.Reader) (
 	r := newReader(m)
 	var readErr error // the entries before the invalid line are still there
 	for i := 0; i < len(traces) && readErr == nil; i++ {
-		if readErr = r.read(i, "line ", traces[i]); errors.Is(readErr, errCutOff) {
-			readErr = nil
-		}
+		readErr = r.read(i, "line ", traces[i])
 	}
 	if len(traces) == 1 && !r.hasCalls {
 		// There is only one order. Follow it with a copy of f, because linearize must start from the initial states.
@@ -196,7 +191,7 @@ func (r *reader) read(log int, prefix string, trace io.Reader) error {
 		}
 		e, err := decode(text)
 		if lines.incomplete && errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errCutOff
+			err = errors.New("the file ends in the middle of an event; remove this line to check the others")
 		}
 		if err != nil {
 			return invalid(err)

@@ -50,8 +50,9 @@ func (f *stepFinder) step(only []bool) int {
 	return noLabel
 }
 
-// limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. As in TLA+, a
-// step is a pair of states, so it counts even if another action takes it too.
+// limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. Step sees only a pair of
+// states, so it also counts a step of another action between the same states. That changes no verdict of a search, which
+// takes both steps. A caller that has only one of them must also ask AppliesToLabel.
 func (m *Machine) limitToActions(p *Property) error {
 	if p.Step == nil || p.Kind.Temporal() {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
@@ -77,13 +78,16 @@ func (m *Machine) limitToActions(p *Property) error {
 		return l
 	}
 	holds := p.Step
-	p.labelOf = labelOf
+	p.labels, p.labelOf = selectedLabels, labelOf
 	p.Step = func(s, t unsafe.Pointer) bool { return labelOf(s, t) == noLabel || holds(s, t) }
 	return nil
 }
 
 // AppliesTo reports whether the step invariant is limited to some actions (p.Of), and the given one is among them.
 func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
+
+// AppliesToLabel reports whether the property is not limited to some actions, or the label is one of their instances.
+func (p *Property) AppliesToLabel(l Label) bool { return p.labels == nil || p.labels[l] }
 
 // RelabelLastStep attributes the last step of a counterexample to one of the actions in p.Of, if one leads to the
 // same state. Several actions may lead there, and a search records only the first.

@@ -131,6 +131,7 @@ type Property struct {
 	Step func(s, t unsafe.Pointer) bool
 	// Of names the actions whose steps a step invariant is about, as in Fairness. Nil means all.
 	Of      []string
+	labels  []bool                         // whether each label belongs to one of them
 	labelOf func(s, t unsafe.Pointer) int  // returns the label with which one of them takes a step, or -1
 	AnyStep func(s, t unsafe.Pointer) bool // Step without regard to Of; New sets it
 	// Formula is what a temporal property says. New sets its Monitor.

@@ -128,8 +128,8 @@ type LeftOut struct {
 // Given describes a run that was read from files, and the behaviours that match it.
 type Given struct {
 	Events  int  `json:"events"`
-	Matched int  `json:"matched"` // the most events that a behaviour matches
-	Several bool `json:"several"` // whether more than one behaviour does
+	Matched int  `json:"matched"` // the most events along which properties were checked
+	Several bool `json:"several"` // whether more than one behaviour matches them
 	// Trace is one of them. It is nil if there is none, or if the spec has a fault.
 	Trace *Trace `json:"trace,omitempty"`
 }
