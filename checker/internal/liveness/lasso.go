@@ -32,7 +32,8 @@ type lassoSearch struct {
 	maxSteps     int // maximum length of a lasso
 
 	// A breadth-first search finds the nodes where a loop can begin. It visits keys. Once the violation has begun,
-	// the key is the node. Before, it is a waiting key: p.nodes() plus the state.
+	// the key is the node. Before, it is a waiting key: p.nodes() plus the state. A product has done that search
+	// already, and its keys are its arrivals.
 	firstKey  uint32
 	parent    []uint32 // by key-firstKey: the previous key plus 1; for initial states, the key itself plus 1
 	queue     []uint32 // keys
@@ -47,6 +48,8 @@ type lasso struct {
 	prefix int      // number of steps to key
 	path   []uint32 // nodes from key to the beginning of the loop
 	loop   []uint32 // nodes of the loop, ending with its beginning
+
+	satisfied temporal.Duties // in a product: duties that the rest after the prefix satisfies, and that suffice
 }
 
 func (l *lasso) steps() int { return l.prefix + len(l.path) + len(l.loop) }
@@ -66,23 +69,45 @@ func (g *Graph) lasso(
 			candidate.loop = loop
 			best := &candidate
 			_ = p.memory.try(func() { best = l.shorten(shortenCtx, best, effort) })
+			if p.product != nil {
+				best = l.shortenPrefix(shortenCtx, best)
+			}
 			return l.behaviour(best)
 		}
 	}
 	return nil
 }
 
-// refutation returns a shortest behaviour after which the property is violated whatever follows, or nil if ctx ends.
-// It needs no loop, since each behaviour can continue so that it is fair. The product must have a lost node.
-func (p *Property) refutation(ctx context.Context) *machine.Behaviour {
-	l := p.newLassoSearch(nil, nil)
-	defer l.close()
-	for key := range l.keys(ctx) {
-		if _, s := p.product.split(key); s == temporal.Lost {
-			return l.prefixOf(&lasso{key: key})
+// shortenPrefix returns a lasso of a product that is at most as long as best. The search for loops knows only the duties
+// that are needed in a whole component. The loop of best may satisfy others, and so may staying in a node, and these may
+// suffice after fewer steps.
+func (l *lassoSearch) shortenPrefix(ctx context.Context, best *lasso) *lasso {
+	x, loop := l.p.product, best.loop
+	place := map[uint32]int{} // in loop
+	for i, node := range loop {
+		place[node] = i
+	}
+	around := x.loopThrough(loop...)
+	satisfied := around.Satisfied()
+	for key, steps := range l.keys(ctx) {
+		if steps >= best.steps() {
+			break
+		}
+		node, s := x.arrival(key)
+		if stay := x.stayingAfter(key); l.component[node] != 0 && stay.Accepted() && !l.mustLeave(l.g, l.p.state(node)) {
+			return &lasso{key: key, prefix: steps, satisfied: stay.Satisfied()}
+		}
+		if i, onLoop := place[node]; onLoop && steps+len(loop) < best.steps() && x.automaton.Suffice(s, satisfied) {
+			best = &lasso{key: key, prefix: steps, loop: slices.Concat(loop[i+1:], loop[:i+1]), satisfied: satisfied}
 		}
 	}
-	return nil
+	return best
+}
+
+// refutation returns a shortest behaviour after which the property is violated whatever follows. It needs no loop,
+// since each behaviour can continue so that it is fair. The product must be lost.
+func (p *Property) refutation() *machine.Behaviour {
+	return p.newLassoSearch(nil, nil).prefixOf(&lasso{key: p.product.arrivals() - 1})
 }
 
 // prefixOf converts a lasso that has only a prefix to a finite behaviour.
@@ -97,21 +122,18 @@ func (l *lassoSearch) prefixOf(found *lasso) *machine.Behaviour {
 func (p *Property) newLassoSearch(conditions *conditionSet, components found) *lassoSearch {
 	g := p.g
 	l := &lassoSearch{g: g, p: p, conditionSet: conditions, component: components, maxSteps: math.MaxInt}
+	if p.product != nil {
+		return l
+	}
 	endKey := p.nodes() + p.stateLimit
-	if p.product != nil || p.monitor.Initially {
+	if p.monitor.Initially {
 		endKey = p.nodes()
 	} else if p.beginsAnywhere {
 		l.firstKey = p.nodes()
 	}
 	l.parent = p.memory.numbers(int(endKey - l.firstKey))
-	if p.product != nil { // its automaton does the waiting itself
-		for root := range p.product.roots {
-			l.enqueue(root, noParent)
-		}
-	} else {
-		for _, state := range g.initial() {
-			l.arrive(state, noParent)
-		}
+	for _, state := range g.initial() {
+		l.arrive(state, noParent)
 	}
 	l.levelEnds = []int{len(l.queue)}
 	return l
@@ -161,6 +183,11 @@ func (l *lassoSearch) waitingState(key uint32) (state uint32, waiting bool) {
 // the search when it reaches the keys that no pass has expanded.
 func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	return func(yield func(uint32, int) bool) {
+		if x := l.p.product; x != nil {
+			for a := uint32(0); a < x.arrivals() && ctx.Err() == nil && yield(a, x.stepsTo(a)); a++ {
+			}
+			return
+		}
 		for i, steps := 0, 0; i < len(l.queue) && ctx.Err() == nil; i++ {
 			if i == l.levelEnds[steps] { // the next level begins
 				steps++
@@ -179,14 +206,20 @@ func (l *lassoSearch) keys(ctx context.Context) iter.Seq2[uint32, int] {
 	}
 }
 
-// nodeOf returns the node that a key stands for, or false if there is none.
-func (l *lassoSearch) nodeOf(key uint32) (node uint32, ok bool) {
+// nodeOf returns the node that a key stands for, or false if there is none. For an arrival it also returns the duties
+// that the loops from that node satisfy, and false if they do not suffice.
+func (l *lassoSearch) nodeOf(key uint32) (node uint32, _ temporal.Duties, ok bool) {
+	if x := l.p.product; x != nil {
+		node, s := x.arrival(key)
+		needed := temporal.Duties(x.needed[node])
+		return node, needed, x.automaton.Suffice(s, needed)
+	}
 	state, waiting := l.waitingState(key)
 	if l.p.beginsAnywhere {
 		// The search has only waiting keys then.
-		return state, true
+		return state, 0, true
 	}
-	return key, !waiting
+	return key, 0, !waiting
 }
 
 // entrances yields the nodes where the loop of a counterexample can begin: those in a fair component. They come in
@@ -198,9 +231,9 @@ func (l *lassoSearch) entrances(ctx context.Context) iter.Seq2[uint32, lasso] {
 			if steps > l.maxSteps {
 				return
 			}
-			node, ok := l.nodeOf(key)
+			node, satisfied, ok := l.nodeOf(key)
 			inFairComponent := ok && l.component[node] != 0
-			if inFairComponent && !yield(node, lasso{key: key, prefix: steps}) {
+			if inFairComponent && !yield(node, lasso{key: key, prefix: steps, satisfied: satisfied}) {
 				return
 			}
 		}
@@ -367,7 +400,7 @@ func (l *lassoSearch) nearby(ctx context.Context, best *lasso, loops *loopSearch
 	loops.beginSeries()
 	nodes := best.loop
 	for i := len(nodes) - 1; i >= 0 && ctx.Err() == nil; i-- {
-		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1]}
+		candidate := lasso{key: best.key, prefix: best.prefix, path: nodes[:i+1], satisfied: best.satisfied}
 		maxLoopSteps := best.steps() - candidate.steps() - 1 // it must save at least one step
 		// A narrow search keeps few paths per level, so it may miss the shortest loop. But any shorter one is a gain.
 		loop, _ := loops.shortest(nodes[i], maxLoopSteps, narrow)
@@ -409,7 +442,7 @@ func (l *lassoSearch) firstShortest(ctx context.Context, loops *loopSearch, widt
 
 // behaviour converts a lasso to states and labels.
 func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
-	prefix, prefixSteps := l.pathTo(found.key), found.prefix
+	prefix, prefixSteps := l.pathTo(found), found.prefix
 	var states []uint32 // their references in the seen set
 	for _, key := range slices.Concat(prefix, found.path, found.loop) {
 		state, waiting := l.waitingState(key)
@@ -419,9 +452,6 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 		states = append(states, state)
 	}
 	loop := prefixSteps + len(found.path)
-	if l.p.product != nil && len(found.loop) > 0 {
-		states, loop = fold(states, loop)
-	}
 	stored := make([][]byte, len(states))
 	for i, ref := range states {
 		stored[i] = memory.Bytes(make([]uint64, l.g.m.StateBytes/memory.WordBytes))
@@ -430,8 +460,12 @@ func (l *lassoSearch) behaviour(found *lasso) *machine.Behaviour {
 	return l.g.m.BehaviourThrough(stored, loop)
 }
 
-// pathTo returns the keys on the path from an initial state to a key that the search has reached.
-func (l *lassoSearch) pathTo(key uint32) []uint32 {
+// pathTo returns the keys on the prefix of a lasso, or in a product its nodes.
+func (l *lassoSearch) pathTo(found *lasso) []uint32 {
+	if x := l.p.product; x != nil {
+		return x.pathTo(l.g, found.key, found.satisfied)
+	}
+	key := found.key
 	path := []uint32{key}
 	parentOf := func(key uint32) uint32 { return l.parent[key-l.firstKey] - 1 }
 	for parentOf(key) != key {
@@ -440,26 +474,4 @@ func (l *lassoSearch) pathTo(key uint32) []uint32 {
 	}
 	slices.Reverse(path)
 	return path
-}
-
-// fold returns the same infinite behaviour with fewer steps. In its arguments and results, the loop begins at
-// states[loop], and the last state is that one again.
-//
-// The states of a loop of nodes may repeat sooner than the nodes, and their loop may begin earlier.
-func fold(states []uint32, loop int) ([]uint32, int) {
-	// If the loop repeats a shorter sequence, keep only one repetition: a b a b becomes a b.
-	cycle := states[loop+1:]
-	for period := 1; period < len(cycle); period++ {
-		if len(cycle)%period == 0 && slices.Equal(cycle[period:], cycle[:len(cycle)-period]) {
-			states = states[:loop+1+period]
-			break
-		}
-	}
-	// The prefix and the loop both end in states[loop]. While they also come from the same state, the loop can begin
-	// one step earlier.
-	loopHasSteps := len(states) > loop+1
-	for loopHasSteps && loop > 0 && states[loop-1] == states[len(states)-2] {
-		loop, states = loop-1, states[:len(states)-1]
-	}
-	return states, loop
 }

@@ -79,11 +79,9 @@ func (p *Property) checkFormula(ctx context.Context, exhausted bool, r *result.R
 	if !p.hasKeys() {
 		return errors.New("too many states for " + property.Name)
 	}
-	buildCtx, release := supervise.Prolong(ctx, traceGrace)
-	defer release()
 	if p.product != nil && p.product.lost {
 		*r = result.New(property, result.Violated)
-		r.Behaviour = p.refutation(buildCtx)
+		r.Behaviour = p.refutation()
 		return nil
 	}
 	conditions := p.declaredConditions()
@@ -100,6 +98,8 @@ func (p *Property) checkFormula(ctx context.Context, exhausted bool, r *result.R
 	}
 	if components != nil {
 		*r = result.New(property, result.Violated)
+		buildCtx, release := supervise.Prolong(ctx, traceGrace)
+		defer release()
 		effort := g.Effort
 		if r.Behaviour = g.lasso(ctx, buildCtx, p, conditions, components, &effort); r.Behaviour != nil {
 			r.Explanation = g.explain(ctx, p, conditions.all, r.Behaviour, &effort)

@@ -156,9 +156,9 @@ func (l *loopSearch) endSeries() {
 	l.effort = 0
 }
 
-// mayStayAt reports whether staying at a node forever is a fair violation of the property.
+// mayStayAt reports whether staying at a node forever is fair and keeps all promises.
 func (l *loopSearch) mayStayAt(node uint32) bool {
-	return !l.mustLeave(l.g, l.p.state(node)) && l.p.violatedByStaying(node)
+	return !l.mustLeave(l.g, l.p.state(node)) && l.p.brokenPromises(node) == 0
 }
 
 // shortest returns the first shortest fair loop of up to maxSteps steps from a node, as the list of following nodes.

@@ -12,63 +12,157 @@ import (
 	"mc/internal/machine/temporal"
 )
 
-// product has the nodes of a property whose monitor is not simple. A node is a pair of a state and a state of the
+// product has the nodes of a property whose monitor is not simple. A node is a pair of a state and a case of the
 // automaton. Only reachable pairs get a node, and they are numbered breadth-first, so that the number of workers does
 // not matter.
+//
+// The paths to a node lead the automaton to different states: up to 3^n for n assumptions such as <>p => <>q. But a
+// loop ends a violation if it does so after any one path. So a node has one state, the disjunction of them all.
 type product struct {
 	automaton *temporal.Automaton
 	memory    *account
 	nodes     uint32
 	roots     uint32   // the nodes below it are those of the initial states
-	lost      bool     // some node has the state temporal.Lost
-	pairs     []uint64 // by node: state<<32 | state of the automaton
+	lost      bool     // the last arrival has the state temporal.Lost
 	index     []uint64 // a hash table of 32-bit slots with a node plus 1, or 0; twice as many as pairs has room for
 	values    []uint64 // by state: its temporal.Values
-	broken    []uint64 // by node of a component that was found: the promises that it does not keep
 	loop      []temporal.Values
+
+	// By node.
+	pairs       []uint64 // state<<32 | case
+	remains     []uint32 // its temporal.State
+	lastArrival []uint32 // plus 1
+	needed      []uint64 // in a component that was found: the temporal.Duties that its loops are to satisfy
+
+	// An arrival stands for the paths of one length to a node, except those that add nothing to what was known of it.
+	// Arrivals are numbered breadth-first, and give a counterexample its prefix.
+	arrivalNodes  []uint32
+	arrivalStates []uint32 // the disjunction of the states of the automaton after these paths
+	levelStarts   []uint32 // by number of steps: the first arrival
 }
 
 // errProductTooLarge is the reason why a property is incomplete if its product has too many nodes.
 var errProductTooLarge = errors.New("too large for these states; check it in parts, or for fewer processes")
 
-// buildProduct sets p.product and p.edges. If ctx ends, nodes are missing.
+// buildProduct sets p.product and, unless that is lost, p.edges. If ctx ends, nodes and edges are missing.
 func (p *Property) buildProduct(ctx context.Context) error {
-	g, x := p.g, &product{automaton: p.monitor.NewAutomaton(), memory: p.memory}
+	g, x := p.g, &product{automaton: p.monitor.NewAutomaton(), memory: p.memory, levelStarts: []uint32{0}}
 	p.product, p.edges = x, g.derive()
 	x.values = p.memory.extend(nil, int(p.stateLimit))
 	for state := range p.stateLimit {
 		x.values[state] = uint64(p.valuesAt(state))
 	}
 	for _, state := range g.initial() {
-		for _, s := range x.automaton.Begin(temporal.Values(x.values[state])) {
-			if s != temporal.Safe {
-				x.node(state, s)
-			}
+		for c, s := range x.automaton.Begin(temporal.Values(x.values[state])) {
+			x.arrive(state, uint32(c), s)
 		}
 	}
 	x.roots = x.nodes
-	var targets []seen.Ref
-	var labels []machine.Label
 	var charged int64
-	// The first lost node gives a shortest counterexample, so no others are needed.
-	for n := uint32(0); n < x.nodes && !x.lost && ctx.Err() == nil; n++ {
-		state, s := x.split(n)
-		targets, labels = targets[:0], labels[:0]
-		for to, class := range g.edges(state) {
-			if next := x.automaton.Next(s, temporal.Values(x.values[to])); next != temporal.Safe {
-				targets, labels = append(targets, seen.Ref(x.node(to, next))), append(labels, g.classes[class].label)
-			}
-		}
-		p.edges.append(n, targets, labels)
+	charge := func() {
 		const loopBytes = 2 * memory.WordBytes // for each node in x.loop, which is on the heap and counts twice
-		p.memory.require(&charged, p.edges.Bytes()+x.automaton.Bytes()+loopBytes*int64(x.nodes))
-		if !p.hasKeys() {
+		p.memory.require(&charged, p.edges.Bytes()+x.automaton.Bytes()+loopBytes*int64(x.nodes+uint32(len(x.levelStarts))))
+	}
+	for a := uint32(0); a < x.arrivals() && !x.lost && ctx.Err() == nil; a++ {
+		if a == x.levelStarts[len(x.levelStarts)-1] {
+			x.levelStarts = append(x.levelStarts, x.arrivals())
+		}
+		node, s := x.arrival(a)
+		state, c := x.split(node)
+		for to := range g.edges(state) {
+			x.arrive(to, c, x.next(s, to))
+		}
+		charge()
+		if !p.hasKeys() || x.arrivals() > MaxNodes {
 			return errProductTooLarge
 		}
 	}
-	x.broken = p.memory.extend(nil, int(x.nodes))
+	var targets []seen.Ref
+	var labels []machine.Label
+	for node := uint32(0); node < x.nodes && !x.lost && ctx.Err() == nil; node++ {
+		state, c := x.split(node)
+		targets, labels = targets[:0], labels[:0]
+		for to, class := range g.edges(state) {
+			if x.next(x.remainsAt(node), to) != temporal.Safe {
+				targets, labels = append(targets, seen.Ref(x.node(to, c))), append(labels, g.classes[class].label)
+			}
+		}
+		p.edges.append(node, targets, labels)
+		charge()
+	}
+	x.needed = p.memory.extend(nil, int(x.nodes))
 	return nil
 }
+
+// arrive records a path of the last level that leads to a state, and leads the automaton for the case c to s. The first
+// lost arrival gives a shortest counterexample, so later ones are ignored.
+func (x *product) arrive(state, c uint32, s temporal.State) {
+	if s == temporal.Safe || x.lost {
+		return
+	}
+	node := x.node(state, c)
+	remains := x.automaton.Or(x.remainsAt(node), s)
+	if remains == x.remainsAt(node) {
+		return
+	}
+	x.remains[node], x.lost = uint32(remains), s == temporal.Lost
+	if last := x.lastArrival[node]; last > x.levelStarts[len(x.levelStarts)-1] && !x.lost {
+		_, before := x.arrival(last - 1)
+		x.arrivalStates[last-1] = uint32(x.automaton.Or(before, s))
+		return
+	}
+	x.arrivalNodes = x.memory.push(x.arrivalNodes, node)
+	x.arrivalStates = x.memory.push(x.arrivalStates, uint32(s))
+	x.lastArrival[node] = x.arrivals()
+}
+
+// pathTo returns the nodes on one of the paths that an arrival stands for: one after which the given duties suffice for
+// a violation. They must suffice for the arrival.
+func (x *product) pathTo(g *Graph, arrival uint32, satisfied temporal.Duties) []uint32 {
+	steps := x.stepsTo(arrival)
+	path := make([]uint32, steps+1)
+	path[steps], _ = x.arrival(arrival)
+	for i := steps - 1; i >= 0; i-- {
+		to, c := x.split(path[i+1])
+		for a := x.levelStarts[i]; ; a++ {
+			node, s := x.arrival(a)
+			from, itsCase := x.split(node)
+			if itsCase == c && g.hasEdge(from, to) && x.automaton.Suffice(x.next(s, to), satisfied) {
+				path[i], satisfied = node, x.automaton.Before(s, x.valuesAt(path[i+1]), satisfied)
+				break
+			}
+		}
+	}
+	return path
+}
+
+func (g *Graph) hasEdge(from, to uint32) bool {
+	for target := range g.edges(from) {
+		if target == to {
+			return true
+		}
+	}
+	return false
+}
+
+func (x *product) arrivals() uint32 { return uint32(len(x.arrivalNodes)) }
+
+func (x *product) arrival(a uint32) (node uint32, _ temporal.State) {
+	return x.arrivalNodes[a], temporal.State(x.arrivalStates[a])
+}
+
+// stepsTo returns the length of the paths of an arrival.
+func (x *product) stepsTo(arrival uint32) int {
+	next, _ := slices.BinarySearch(x.levelStarts, arrival+1)
+	return next - 1
+}
+
+// next returns what remains of s after a step to the given state.
+func (x *product) next(s temporal.State, to uint32) temporal.State {
+	return x.automaton.Next(s, temporal.Values(x.values[to]))
+}
+
+func (x *product) remainsAt(node uint32) temporal.State { return temporal.State(x.remains[node]) }
 
 // dropSatisfyingSteps sets p.edges to the edges that a violation may repeat forever: see Step in [machine.Property]. The
 // prefix of a lasso may still take the others, since such a violation begins anywhere. If ctx ends, edges are missing.
@@ -110,12 +204,12 @@ func (g *Graph) append(node uint32, targets []seen.Ref, labels []machine.Label) 
 	g.Write(0, seen.Ref(node), targets, labels)
 }
 
-func (x *product) split(node uint32) (state uint32, _ temporal.State) {
-	return uint32(x.pairs[node] >> 32), temporal.State(x.pairs[node])
+func (x *product) split(node uint32) (state, c uint32) {
+	return uint32(x.pairs[node] >> 32), uint32(x.pairs[node])
 }
 
-// node returns the node of a pair, and adds it if it is new.
-func (x *product) node(state uint32, s temporal.State) uint32 {
+// node returns the node of a state and a case, and adds it if it is new.
+func (x *product) node(state, c uint32) uint32 {
 	if int(x.nodes) == len(x.pairs) {
 		x.pairs = x.memory.extend(x.pairs, max(1<<9, 2*len(x.pairs)))
 		x.index = x.memory.extend(x.index, len(x.pairs))
@@ -124,13 +218,14 @@ func (x *product) node(state uint32, s temporal.State) uint32 {
 			*x.slot(x.pairs[n]) = n + 1
 		}
 	}
-	pair := uint64(state)<<32 | uint64(s)
+	pair := uint64(state)<<32 | uint64(c)
 	slot := x.slot(pair)
 	if *slot == 0 {
 		x.pairs[x.nodes] = pair
+		x.remains = x.memory.push(x.remains, uint32(temporal.Safe))
+		x.lastArrival = x.memory.push(x.lastArrival, 0)
 		x.nodes++
 		*slot = x.nodes
-		x.lost = x.lost || s == temporal.Lost
 	}
 	return *slot - 1
 }
@@ -150,10 +245,17 @@ func (x *product) slot(pair uint64) *uint32 {
 // loopThrough returns the loop that visits all nodes of a component. It is valid until the next call.
 func (x *product) loopThrough(nodes ...uint32) temporal.Loop {
 	x.loop = x.loop[:0]
+	s := temporal.Safe
 	for _, n := range nodes {
-		x.loop = append(x.loop, x.valuesAt(n))
+		x.loop, s = append(x.loop, x.valuesAt(n)), x.automaton.Or(s, x.remainsAt(n))
 	}
-	_, s := x.split(slices.Min(nodes))
+	return x.automaton.Loop(s, x.loop)
+}
+
+// stayingAfter returns the loop that stays in the node of an arrival. It is valid until the next call.
+func (x *product) stayingAfter(arrival uint32) temporal.Loop {
+	node, s := x.arrival(arrival)
+	x.loop = append(x.loop[:0], x.valuesAt(node))
 	return x.automaton.Loop(s, x.loop)
 }
 
@@ -163,14 +265,14 @@ func (x *product) valuesAt(node uint32) temporal.Values {
 }
 
 // accepts reports whether the automaton accepts a loop through all nodes of a fair component, and if so records the
-// promises. Otherwise it adds the part that might be accepted to f.toSearchAgain, or asks for a guess in f.open.
+// needed duties. Otherwise it adds the part that might be accepted to f.toSearchAgain, or asks for a guess in f.open.
 func (f *fairSearch) accepts(nodes []uint32) bool {
 	x := f.p.product
 	loop := x.loopThrough(nodes...)
 	if loop.Accepted() {
-		broken := loop.Broken()
+		needed := loop.Needed()
 		for _, n := range nodes {
-			x.broken[n] = uint64(broken(x.valuesAt(n)))
+			x.needed[n] = uint64(needed)
 		}
 		return true
 	}

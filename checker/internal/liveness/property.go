@@ -141,13 +141,13 @@ func (p *Property) exists(node uint32) bool {
 // brokenPromises returns the bit set of the promises that are not kept in a node. In a product, the node must be in a
 // fair component that the last search has found.
 func (p *Property) brokenPromises(node uint32) uint64 {
-	if p.product != nil {
-		return p.product.broken[node]
+	if x := p.product; x != nil {
+		return uint64(x.automaton.Broken(x.remainsAt(node), temporal.Duties(x.needed[node]), x.valuesAt(node)))
 	}
 	return uint64(p.monitor.Broken(p.valuesAt(node)))
 }
 
-// violatedByStaying reports whether a violation that has reached a node can stay there forever, if that is fair.
+// violatedByStaying reports whether some violation that reaches a node can stay there forever, if that is fair.
 func (p *Property) violatedByStaying(node uint32) bool {
 	if p.product == nil {
 		return p.brokenPromises(node) == 0

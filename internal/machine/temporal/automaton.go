@@ -30,13 +30,18 @@ const (
 
 // decision is the state "without, or duty and with". It is a node of a reduced ordered binary decision diagram (Bryant,
 // 1986), so equivalent combinations are the same state. Invariants: without implies with, and both decide only on
-// duties with lower numbers.
+// duties of lower rank.
 type decision struct {
 	duty          *term
 	without, with State
 	predicates    Values // those that occur in its duties
 	duties        Duties // its duties, and those that occur in them
 }
+
+// rank orders the duties of a case. A diagram is small if duties that depend on each other are close together, such as
+// an assumption and a goal about the same process. Loops over the processes put those at about the same depth. The member
+// that they join last comes on top, where adding it is cheapest.
+func (t *term) rank() int64 { return int64(t.id) - int64(t.depth)<<32 }
 
 // cached is the result of combine, or with the operator now that of Next.
 type cached struct {
@@ -85,6 +90,40 @@ func (a *Automaton) Next(s State, v Values) State {
 	return a.remember(key, a.combine(or, a.Next(d.without, v), with))
 }
 
+// Or returns the state in which the violations of s and those of t remain. Both must be states of one case.
+func (a *Automaton) Or(s, t State) State { return a.combine(or, s, t) }
+
+// Suffice reports whether the formula is violated if the rest of the behaviour satisfies the given duties.
+func (a *Automaton) Suffice(s State, satisfied Duties) bool {
+	for s != Safe && s != Lost {
+		d := &a.states[s]
+		s = d.without
+		if satisfied&d.duty.bit != 0 {
+			s = d.with
+		}
+	}
+	return s == Lost
+}
+
+// Before goes back by a step. It returns the duties that are satisfied from a state with the values v on, if the given
+// ones are satisfied after it. s only selects the case, and must be neither Safe nor Lost.
+func (a *Automaton) Before(s State, v Values, later Duties) (satisfied Duties) {
+	for _, d := range a.dutiesOfCase(s) {
+		if a.Suffice(a.after(d, v), later) {
+			satisfied |= d.bit
+		}
+	}
+	return satisfied
+}
+
+// dutiesOfCase returns all duties in the case of s, by number, or nil for Safe and Lost.
+func (a *Automaton) dutiesOfCase(s State) []*term {
+	if d := a.states[s].duty; d != nil {
+		return *d.siblings
+	}
+	return nil
+}
+
 // after returns what remains of t after a state with the values v.
 func (a *Automaton) after(t *term, v Values) State {
 	switch {
@@ -123,9 +162,9 @@ func (a *Automaton) combine(op operator, s, t State) State {
 	}
 	x, y := a.states[s], a.states[t]
 	switch {
-	case x.duty.bit < y.duty.bit:
+	case x.duty.rank() < y.duty.rank():
 		x = decision{duty: y.duty, without: s, with: s}
-	case x.duty.bit > y.duty.bit:
+	case x.duty.rank() > y.duty.rank():
 		y = decision{without: t, with: t}
 	}
 	return a.remember(key, a.decide(x.duty, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))

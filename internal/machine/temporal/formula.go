@@ -16,6 +16,7 @@ type Formula struct {
 	op        operator
 	predicate *func(s unsafe.Pointer) bool // the predicate of now and notNow
 	parts     []*Formula
+	depth     int // of a predicate in the negation that a monitor makes for itself: the number of operators around it
 }
 
 type operator uint8
@@ -72,6 +73,14 @@ func (f *Formula) Shape() string {
 		return text + ")"
 	}
 	return shape(f)
+}
+
+// setDepth sets the depths of the predicates in f, which must share no part.
+func (f *Formula) setDepth(depth int) {
+	f.depth = depth
+	for _, part := range f.parts {
+		part.setDepth(depth + 1)
+	}
 }
 
 // temporal reports whether f depends on more than the first state.

@@ -18,13 +18,10 @@ type Loop struct {
 	duties []*term // those of the case, by number
 }
 
-// Loop returns the loop with the given values, which it does not copy. s is any of the states that a has in it.
+// Loop returns the loop with the given values, which it does not copy. s is the state of a at its beginning, or the
+// [Automaton.Or] of those at several places in it.
 func (a *Automaton) Loop(s State, values []Values) Loop {
-	l := Loop{a: a, state: s, values: values}
-	if d := a.states[s].duty; d != nil {
-		l.duties = *d.siblings
-	}
-	return l
+	return Loop{a: a, state: s, values: values, duties: a.dutiesOfCase(s)}
 }
 
 // each yields the duties of a set, inner ones first.
@@ -35,18 +32,7 @@ func (l *Loop) each(set Duties) iter.Seq[*term] {
 	}
 }
 
-// suffice reports whether satisfying the given duties violates the formula.
-func (l *Loop) suffice(satisfied Duties) bool {
-	s := l.state
-	for s != Safe && s != Lost {
-		d := &l.a.states[s]
-		s = d.without
-		if satisfied&d.duty.bit != 0 {
-			s = d.with
-		}
-	}
-	return s == Lost
-}
+func (l *Loop) suffice(satisfied Duties) bool { return l.a.Suffice(l.state, satisfied) }
 
 // prune returns set without the duties among doubtful that the loop does not satisfy, given only the other duties in
 // set. If inPart is true, it keeps those that a part of the loop might satisfy.
@@ -61,31 +47,36 @@ func (l *Loop) prune(set, doubtful Duties, inPart bool) Duties {
 	return set
 }
 
-func (l *Loop) satisfied() Duties {
-	all := l.a.states[l.state].duties
+// Satisfied returns the duties of the case that the loop satisfies.
+func (l *Loop) Satisfied() Duties {
+	all := Duties(1)<<len(l.duties) - 1
 	return l.prune(all, all, false)
 }
 
 // Accepted reports whether the loop violates the formula.
-func (l *Loop) Accepted() bool { return l.suffice(l.satisfied()) }
+func (l *Loop) Accepted() bool { return l.suffice(l.Satisfied()) }
 
-// Broken returns a function that gives the promises that a state of an accepted loop does not keep. Each part of the
-// loop that keeps every promise somewhere is accepted too.
-func (l *Loop) Broken() func(Values) Duties {
-	needed := l.satisfied()
+// Needed returns duties that an accepted loop satisfies, and that suffice. It leaves out the promises that it can. Each
+// part of the loop that keeps the others somewhere satisfies these duties too.
+func (l *Loop) Needed() Duties {
+	needed := l.Satisfied()
 	for d := range l.each(needed) {
 		if fewer := l.prune(needed&^d.bit, d.outer, false); d.op == eventually && l.suffice(fewer) {
 			needed = fewer
 		}
 	}
-	return func(v Values) (broken Duties) {
-		for d := range l.each(needed) {
-			if !d.parts[0].holds(v, needed) {
-				broken |= d.bit
-			}
+	return needed
+}
+
+// Broken returns the promises among the result of [Loop.Needed] that a state of that loop with the values v does not
+// keep. s only selects the case.
+func (a *Automaton) Broken(s State, needed Duties, v Values) (broken Duties) {
+	for _, d := range a.dutiesOfCase(s) {
+		if needed&d.bit != 0 && !d.parts[0].holds(v, needed) {
+			broken |= d.bit
 		}
-		return broken
 	}
+	return broken
 }
 
 // Guess restricts a search to the loops that satisfy some duties, and do not satisfy others.
@@ -112,7 +103,7 @@ func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Duties) {
 	}
 	// Some duty []g is possible, but neither satisfied nor guessed, or else the loop would be accepted. Prefer one that
 	// matters even if the others are not satisfied, since each needless guess doubles the work.
-	for d := range l.each(possible &^ l.satisfied() &^ g.Satisfied) {
+	for d := range l.each(possible &^ l.Satisfied() &^ g.Satisfied) {
 		if d.op != always {
 			continue
 		}

@@ -45,6 +45,7 @@ type term struct {
 	parts      []*term
 	predicates Values // those that occur in it
 	duties     Duties // those that occur in it, including itself
+	depth      int    // the greatest of its predicates
 
 	// The other fields are for duties. Each case numbers its duties separately, inner ones first.
 	bit      Duties
@@ -58,6 +59,7 @@ type term struct {
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
 	whole := m.violation
+	whole.setDepth(0)
 	switch {
 	case m.violation.op == eventually: // f is "always g", so look for "not g", beginning in any state
 		m.violation = m.violation.parts[0]
@@ -94,7 +96,7 @@ func (m *Monitor) compile(f *Formula, duties *[]*term) *term {
 			m.predicateIndex[f.predicate] = i
 			m.Predicates = append(m.Predicates, *f.predicate)
 		}
-		return &term{op: f.op, predicates: 1 << i}
+		return &term{op: f.op, predicates: 1 << i, depth: f.depth}
 	}
 	isDuty := f.op == always || f.op == eventually
 	double := isDuty && f.parts[0].op == dual[f.op]
@@ -107,6 +109,7 @@ func (m *Monitor) compile(f *Formula, duties *[]*term) *term {
 		t.parts = append(t.parts, p)
 		t.predicates |= p.predicates
 		t.duties |= p.duties
+		t.depth = max(t.depth, p.depth)
 	}
 	if isDuty {
 		t.bit, t.id, t.siblings = 1<<len(*duties), m.duties, duties
@@ -120,8 +123,8 @@ func (m *Monitor) compile(f *Formula, duties *[]*term) *term {
 	return t
 }
 
-// cases returns formulas whose disjunction is f. An automaton for n disjuncts together can have 2^n states, one for
-// each subset that is still possible, while separate automata have about n.
+// cases returns formulas whose disjunction is f. Searching for each alone takes fewer guesses (see [Loop.Narrow]), and
+// gives a counterexample that violates one goal instead of as many as it can.
 func (f *Formula) cases() []*Formula {
 	switch {
 	case !f.temporal():

@@ -88,9 +88,9 @@ func checkParts(t *testing.T, seed uint64, l Loop) {
 		}
 		some = some || part.Accepted()
 		if l.Accepted() {
-			broken, neverKept := l.Broken(), ^Duties(0)
+			needed, neverKept := l.Needed(), ^Duties(0)
 			for _, v := range part.values {
-				neverKept &= broken(v)
+				neverKept &= l.a.Broken(l.state, needed, v)
 			}
 			if neverKept == 0 && !part.Accepted() || neverKept != 0 && len(part.values) == len(l.values) {
 				t.Fatalf("seed %d: %v of %v never keeps %b", seed, part.values, l.values, neverKept)
