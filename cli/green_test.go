@@ -152,12 +152,12 @@ func (x *greenTrial) run() (code int, printed string) {
 // compare compares a search with the reference, and returns the number of the reference's failures.
 func (x *greenTrial) compare(search *result.Search) (failures int) {
 	g := x.graphs[search.Spec]
-	obligations := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
-	obligations = slices.DeleteFunc(obligations, func(c claimed) bool { return x.named != nil && !slices.Contains(x.named, c.name) })
-	if len(search.Results) != len(obligations) {
-		x.Errorf("%s: got %d results, want %d", search.Spec, len(search.Results), len(obligations))
+	requested := append(slices.Clone(g.properties), claimed{name: "NoDeadlock", kind: machine.NoDeadlock})
+	requested = slices.DeleteFunc(requested, func(c claimed) bool { return x.named != nil && !slices.Contains(x.named, c.name) })
+	if len(search.Results) != len(requested) {
+		x.Errorf("%s: got %d results, want %d", search.Spec, len(search.Results), len(requested))
 	}
-	for _, c := range obligations {
+	for _, c := range requested {
 		fails, res := g.fails(c), search.Result(c.name)
 		if fails {
 			failures++

@@ -49,15 +49,15 @@ func folderOf(e *model.Entry) string {
 }
 
 type claimChecker struct {
-	t      *testing.T
-	entry  *model.Entry
-	pinned map[string]string // the summaries in the golden file, by search
-	lines  []string          // of a new golden file
-	runs   int               // searches so far, including those that were skipped
+	t        *testing.T
+	entry    *model.Entry
+	pinned   map[string]string // the summaries in the golden file, by search
+	lines    []string          // of a new golden file
+	searches int               // so far, including those that were skipped
 }
 
-// An outcome is the result of one search of a claim.
-type outcome struct {
+// claimSearch is the result of one search of a claim.
+type claimSearch struct {
 	distinct uint64
 	agrees   bool   // with the verdicts of the claim
 	summary  string // the counts and verdicts, for the golden file
@@ -67,24 +67,24 @@ func (c *claimChecker) checkClaim(claim story.Claim) {
 	for i := range claim.Verdicts {
 		one := &claim.Verdicts[i]
 		for _, sel := range catalog.Selections(one) {
-			sampled := !one.Long && c.runs%20 == 0
-			c.runs++
+			sampled := !one.Long && c.searches%20 == 0
+			c.searches++
 			if !testenv.Short() || *update || sampled {
-				c.checkCase(claim.ID, one, sel)
+				c.checkScenario(claim.ID, one, sel)
 			}
 		}
 	}
 }
 
-// checkCase searches one scenario with 2 workers, and compares the outcome with the golden file. It searches a small
+// checkScenario searches one scenario with 2 workers, and compares the result with the golden file. It searches a small
 // one again with 1 or 8 workers.
-func (c *claimChecker) checkCase(id string, one *story.Verdicts, sel model.Selection) {
+func (c *claimChecker) checkScenario(id string, one *story.Verdicts, sel model.Selection) {
 	const small = 50_000 // distinct states
 	key := strings.Join([]string{id, sel.Scenario, one.Set.String(), strings.Join(one.Fix, ",")}, separator)
-	got := runCase(c.t, c.entry, id, one, sel, 2)
+	got := searchScenario(c.t, c.entry, id, one, sel, 2)
 	if got.distinct <= small {
-		workers := []int{1, 8}[c.runs%2]
-		if other := runCase(c.t, c.entry, id, one, sel, workers); other != got {
+		workers := []int{1, 8}[c.searches%2]
+		if other := searchScenario(c.t, c.entry, id, one, sel, workers); other != got {
 			c.t.Errorf("%s, %d workers: got %s, want %s", key, workers, other.summary, got.summary)
 		}
 	}
@@ -123,8 +123,8 @@ func writeGolden(t *testing.T, path string, lines []string) {
 	}
 }
 
-// runCase searches one scenario of a claim. It checks the verdicts, and replays the counterexamples.
-func runCase(t *testing.T, e *model.Entry, id string, c *story.Verdicts, sel model.Selection, workers int) outcome {
+// searchScenario searches one scenario of a claim. It checks the verdicts, and replays the counterexamples.
+func searchScenario(t *testing.T, e *model.Entry, id string, c *story.Verdicts, sel model.Selection, workers int) claimSearch {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -158,5 +158,5 @@ func runCase(t *testing.T, e *model.Entry, id string, c *story.Verdicts, sel mod
 			}
 		}
 	}
-	return outcome{r.Distinct, agrees, strings.Join(figures, ", ")}
+	return claimSearch{r.Distinct, agrees, strings.Join(figures, ", ")}
 }

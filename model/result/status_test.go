@@ -48,7 +48,7 @@ func TestPassed(t *testing.T) {
 
 // TestSettle checks that a search can decide properties, but neither add, remove nor reopen one.
 func TestSettle(t *testing.T) {
-	obligations := func() *Search {
+	undecided := func() *Search {
 		return &Search{Results: []Result{
 			{Property: "A", Verdict: Incomplete}, {Property: "B", Verdict: Incomplete}, {Property: "C", Verdict: Holds},
 		}}
@@ -62,7 +62,7 @@ func TestSettle(t *testing.T) {
 		"crash":                           {Results: []Result{holds}, Incomplete: "limit", Crash: "crash"},
 		"the search ended at a violation": {Results: []Result{{Property: "A", Verdict: Violated}}},
 	} {
-		r := obligations()
+		r := undecided()
 		r.Settle(search)
 		if len(r.Results) != 3 || r.Passed() {
 			t.Fatalf("%s: got %+v", reason, r.Results)

@@ -7,8 +7,8 @@ import (
 	"mc/model/story"
 )
 
-// findingProperties returns the optional properties that finding-4, finding-15 and finding-17 violate.
-func (r *rules) findingProperties() []model.Property[State] {
+// bugProperties returns the optional properties that finding-4, finding-15 and finding-17 violate.
+func (r *rules) bugProperties() []model.Property[State] {
 	onlyReal := func(s *State, n Node) bool { return s.DN[n].Disk.Contains(s.DN[n].Replicas) }
 	return []model.Property[State]{
 		model.Always("NoEraseBySync", r.noErasure(func(e Erasure) bool { return e.Cause == DBSnapshot })).
