@@ -140,10 +140,7 @@ func (c *checkCmd) searchOnce(e *model.Entry, m *machine.Machine, properties []i
 	key := fmt.Sprint(e.Name, model.SelectionOf(m), properties)
 	if c.searched[key] == nil {
 		s := &search{entry: e, machine: m, options: c.options}
-		for _, i := range properties {
-			s.properties = append(s.properties, m.Properties[i].Name)
-		}
-		s.options.Behaviours = exceptWitnesses(m)
+		s.options.Properties, s.options.Behaviours = m.Requested(properties), exceptWitnesses(m)
 		c.searched[key] = c.awaitOrSkip(s)
 	}
 	res := *c.searched[key]

@@ -214,10 +214,9 @@ func (c *checkCmd) validate(fs *pflag.FlagSet, searches []*search) {
 func (c *checkCmd) planReport(searches []*search) {
 	r := &c.report
 	r.Scenarios, r.Properties = c.sel.scenarios, slices.Clone(c.sel.properties)
-	// A name may stand for a family of properties.
 	for _, s := range searches {
-		for _, name := range c.sel.properties {
-			r.Properties = appendNew(r.Properties, s.machine.Named(name)...)
+		for _, i := range s.machine.Named(c.sel.properties...) {
+			r.Properties = appendNew(r.Properties, s.machine.Properties[i].Name)
 		}
 	}
 	wantsDetails := r.All || r.Text != traces.TextOptions{} || len(r.Scenarios) > 0 || len(r.Properties) > 0

@@ -94,8 +94,8 @@ func (sel *selection) pageParameters(a *app) url.Values {
 	if s.selection.Fixes() {
 		params["fix"] = s.selection.Fix
 	}
-	if properties := s.propertyIndices(); len(s.properties) > 0 && len(properties) == 1 { // the URL can name only one
-		params.Set("property", s.machine.Properties[properties[0]].Name)
+	if len(s.properties) == 1 && s.properties[0] != "all" { // the URL can name only one
+		params.Set("property", s.properties[0])
 	}
 	return params
 }

@@ -99,3 +99,74 @@ func TestNoFalsePass(t *testing.T) {
 		}
 	}
 }
+
+// TestNameSelectsParts checks that the name of a refinement or a family stands for all its parts, in each place where
+// a property can be named. Without the fix, only the fairness of the abstract spec is violated.
+func TestNameSelectsParts(t *testing.T) {
+	abstract := &model.Spec[counter]{Init: []counter{{}}, Actions: []model.Action[counter]{
+		model.Act("Up", func(s *counter) bool { return s.N < 5 }, func(s *counter) { s.N++ }).Fair(model.Weak),
+	}}
+	refining := func(name string, about story.About) *model.Entry {
+		return counting(name, about, func(c *model.Config, s *model.Spec[counter]) {
+			if c.Fix("fair", "") && name != "part" {
+				s.Actions[0] = s.Actions[0].Fair(model.Weak)
+			}
+			refines := func(name string) model.Property[counter] {
+				return model.Refines(name, abstract, func(s *counter) counter { return *s })
+			}
+			s.Optional = []model.Property[counter]{
+				refines("L"), model.ForEach(model.Below[uint8]("n", 2), func(uint8) model.Property[counter] { return refines("Each") }),
+				model.ForEach(model.Values[uint8]("n", 3, 9), func(n uint8) model.Property[counter] { return model.Reachable("At", is(n)) }),
+			}
+			if name == "part" { // the sweep checks L, and leaves out the part that the open bug violates
+				s.Properties, s.Optional = s.Optional[:1], nil
+			}
+		})
+	}
+	claim := func(id string, v story.Verdicts) story.Claim {
+		return story.Claim{ID: id, Source: story.Ours, Verdicts: []story.Verdicts{v}}
+	}
+	bug := func(property string, fix ...string) story.About {
+		return story.About{Bugs: []story.Bug{{ID: "B-" + property, Source: story.Ours, Properties: []string{property}, Fix: fix}}}
+	}
+	names := []string{"L", "Each", "Each-1"}
+	specs := []*model.Entry{
+		refining("claimed", story.About{Claims: []story.Claim{
+			claim("holds", story.Verdicts{Holds: names[:1]}), claim("violated", story.Verdicts{Violated: names}),
+			claim("fixed", story.Verdicts{Fix: []string{"fair"}, Holds: names}),
+			claim("all", story.Verdicts{Reachable: []string{"At"}}), claim("none", story.Verdicts{Unreachable: []string{"At"}}),
+		}}),
+		refining("whole", bug("L", "fair")), refining("family", bug("Each")), refining("part", bug("L-Up")),
+	}
+	run := filepath.Join(t.TempDir(), "run.jsonl")
+	if err := os.WriteFile(run, []byte(`{"action": "Count"}`), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"check claimed --property L", 13, "✗ L-Up violated"},
+		{"check claimed --property L --fix fair", 0, "✓ L-Up holds"},
+		{"check claimed --property Each", 13, "Each-Up-0 violated.*Each-Up-1 violated"},
+		{"check claimed --property Each-1", 13, "✓ Each-1 holds ✗ Each-Up-1 violated"},
+		{"logs --spec claimed --property L " + run, 20, "not checked: L-Up"},
+		{"fixes claimed --property L", 0, "✓ on .* repairs L-Up"},
+		{"claims claimed --id holds", 12, "! L holds violated .* --property L-Up"},
+		{"claims claimed --id violated,fixed", 0, "6 verdicts: 6 agree"},
+		{"claims claimed --id all", 12, "! At reachable unreachable"},
+		{"claims claimed --id none", 14, "want the unreachable members"},
+		{"check whole", 13, "1 found"},
+		{"check whole --fix on", 0, "1 not found"},
+		{"claims whole", 0, "2 verdicts: 2 agree"},
+		{"check family", 13, "1 found"},
+		{"check part --fix on", 0, "No other violation"},
+		{"vet family", 0, "0 errors"},
+	} {
+		code, text := runCommand(specs, strings.Fields(c.args)...)
+		if code != c.code || !regexp.MustCompile(c.want).MatchString(strings.Join(strings.Fields(text), " ")) {
+			t.Errorf("%s: got exit code %d, want %d and %q in:\n%s", c.args, code, c.code, c.want, text)
+		}
+	}
+}

@@ -22,8 +22,8 @@ type search struct {
 	entry      *model.Entry
 	selection  model.Selection
 	machine    *machine.Machine
-	properties []string // names of properties or families, or "all"; none for the default ones
-	options    checker.Options
+	properties []string        // names as in Machine.Named, or "all"; none for the default ones
+	options    checker.Options // its Properties, if set, replace the names
 
 	result *result.Search // nil until the search has ended
 }
@@ -35,10 +35,9 @@ func newSearch(e *model.Entry, sel model.Selection, properties []string) (*searc
 	if err != nil {
 		return nil, err
 	}
-	known := mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
 	for _, name := range properties {
 		if name != "all" && m.Named(name) == nil {
-			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: known}
+			unknown := &machine.NameError{Kind: machine.PropertyName, Name: name, Have: propertyNames(m)}
 			err = errors.Join(err, &model.SelectionError{Spec: e.Name, Err: unknown})
 		}
 	}
@@ -50,20 +49,19 @@ func (s *search) String() string { return plain.Join(" ", s.entry.Name, s.machin
 
 // propertyIndices returns the indices of the properties to check, for checker.Options.
 func (s *search) propertyIndices() []int {
-	if len(s.properties) == 0 {
+	switch {
+	case s.options.Properties != nil:
+		return s.options.Properties
+	case len(s.properties) == 0:
 		return catalog.DefaultProperties(s.entry, s.machine)
+	case slices.Contains(s.properties, "all"):
+		return s.machine.Named(propertyNames(s.machine)...)
 	}
-	var named []string
-	for _, name := range s.properties {
-		named = append(named, s.machine.Named(name)...)
-	}
-	var indices []int
-	for i, p := range s.machine.Properties {
-		if slices.Contains(s.properties, "all") || slices.Contains(named, p.Name) {
-			indices = append(indices, i)
-		}
-	}
-	return indices
+	return s.machine.Named(s.properties...)
+}
+
+func propertyNames(m *machine.Machine) []string {
+	return mapSlice(m.Properties, func(p machine.Property) string { return p.Name })
 }
 
 // withFixes returns a new search of the same scenario and properties, with other fixes.

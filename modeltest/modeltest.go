@@ -85,12 +85,14 @@ func Holds(t testing.TB, e *model.Entry, on model.Selection, properties ...strin
 
 // Violated searches a spec in one scenario, and fails the test unless each named property is violated. Use it for
 // a bug that must stay visible without its fix. A search that ends before it has a counterexample fails the test too.
+// A property from [model.ForEach] or [model.Refines] is violated if one of its parts is.
 func Violated(t testing.TB, e *model.Entry, on model.Selection, property string, more ...string) {
 	t.Helper()
-	r := Search(t, e, on, append([]string{property}, more...)...)
-	for _, res := range r.Results {
-		if res.Verdict != result.Violated {
-			t.Errorf("%s: got the verdict %s, want violated\n%s", res.Property, res.Verdict, report(r))
+	names := append([]string{property}, more...)
+	r := Search(t, e, on, names...)
+	for _, name := range names {
+		if v := catalog.ResultOf(r, name).Verdict; v != result.Violated {
+			t.Errorf("%s: got the verdict %s, want violated\n%s", name, v, report(r))
 		}
 	}
 }
@@ -100,13 +102,10 @@ func Violated(t testing.TB, e *model.Entry, on model.Selection, property string,
 func Search(t testing.TB, e *model.Entry, on model.Selection, properties ...string) *result.Search {
 	t.Helper()
 	m := machineOf(t, e, on)
-	o := checker.Options{Traces: true}
+	o := checker.Options{Traces: true, Properties: m.Named(properties...)}
 	for _, name := range properties {
 		if m.Named(name) == nil {
 			t.Fatalf("%s has no property %s", m.Name, name)
-		}
-		for _, member := range m.Named(name) { // a name can stand for a family of properties from model.ForEach
-			o.Properties = append(o.Properties, m.Property(member))
 		}
 	}
 	r := result.NewSearch(m, o.Properties)

@@ -107,3 +107,22 @@ func TestClaimsMustName(t *testing.T) {
 		}
 	}
 }
+
+// TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
+func TestNameSelectsParts(t *testing.T) {
+	for _, fair := range []bool{false, true} {
+		e := entry(func(s *model.Spec[state]) {
+			up := model.Act("Up", func(s *state) bool { return s.N < 3 }, func(s *state) { s.N++ })
+			abstract := &model.Spec[state]{Init: s.Init, Actions: []model.Action[state]{up.Fair(model.Weak)}}
+			s.Optional = []model.Property[state]{model.Refines("L", abstract, func(s *state) state { return *s })}
+			if s.Actions = []model.Action[state]{up}; fair {
+				s.Actions = abstract.Actions
+			}
+		})
+		holds := !reported(t, func(t testing.TB) { Holds(t, e, model.Selection{}, "L") }).failed
+		violated := !reported(t, func(t testing.TB) { Violated(t, e, model.Selection{}, "L") }).failed
+		if holds != fair || violated == fair {
+			t.Errorf("fair %v: Holds passes: %v; Violated passes: %v", fair, holds, violated)
+		}
+	}
+}

@@ -130,26 +130,25 @@ func searchScenario(t *testing.T, e *model.Entry, id string, c *story.Verdicts, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	var properties []int
 	for _, name := range c.Properties() {
-		p := m.Property(name)
-		if p < 0 {
+		if m.Named(name) == nil {
 			t.Fatalf("claim %s: no property %s", id, name)
 		}
-		properties = append(properties, p)
 	}
-	r := checkertest.Check(t, m, checker.Options{Properties: properties, Workers: workers})
+	r := checkertest.Check(t, m, checker.Options{Properties: m.Named(c.Properties()...), Workers: workers})
 	if r.Fault != nil {
 		t.Errorf("claim %s: %v", id, r.Fault.Fault)
 	}
 	figures := []string{fmt.Sprint(r.Distinct), fmt.Sprint(r.Generated), fmt.Sprint(r.Depth)}
 	want, agrees := catalog.Expected(c), true
+	for _, name := range c.Properties() {
+		if got := catalog.ResultOf(r, name).Verdict; got != want[name] {
+			agrees = false
+			t.Errorf("claim %s: %s: got %s, want %s; mc claims %s --id %[1]s shows why", id, name, got, want[name], e.Name)
+		}
+	}
 	for _, res := range r.Results {
 		name := res.Property
-		if res.Verdict != want[name] {
-			agrees = false
-			t.Errorf("claim %s: %s: got %s, want %s; mc claims %s --id %[1]s shows why", id, name, res.Verdict, want[name], e.Name)
-		}
 		figures = append(figures, name+" "+string(res.Verdict))
 		if b := res.Behaviour; b != nil {
 			figures[len(figures)-1] += fmt.Sprintf(" %d", b.Steps())

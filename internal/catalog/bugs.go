@@ -84,8 +84,8 @@ func (q Query) find(e *model.Entry, declared story.Bug, search Search) (result.B
 		s := search(m, properties)
 		b.Searches = append(b.Searches, *s)
 		for _, name := range declared.Properties {
-			if s.Result(name).Verdict == result.Violated {
-				b.Verdict, b.Property = result.Found, name
+			if r := ResultOf(s, name); r.Verdict == result.Violated {
+				b.Verdict, b.Property = result.Found, r.Property
 				return b, nil
 			}
 		}
@@ -119,14 +119,14 @@ func (q Query) Machine(e *model.Entry, b story.Bug, scenario string) (*machine.M
 	}
 	var properties []int
 	for _, name := range b.Properties {
-		i := m.Property(name)
+		parts := m.Named(name)
 		switch {
-		case i < 0:
+		case parts == nil:
 			return nil, nil, bugError(e, b, "there is no property %s%s", name, inScenario(sel))
-		case m.Properties[i].Kind == machine.Witness:
+		case slices.ContainsFunc(parts, func(i int) bool { return m.Properties[i].Kind == machine.Witness }):
 			return nil, nil, bugError(e, b, "%s is a witness; want a property that can be violated", name)
 		}
-		properties = append(properties, i)
+		properties = append(properties, parts...)
 	}
 	return m, properties, nil
 }
@@ -148,10 +148,8 @@ func (q Query) selection(e *model.Entry, scenario string, moreFixes []string) (m
 func DefaultProperties(e *model.Entry, m *machine.Machine) []int {
 	properties := m.Requested(nil)
 	for _, b := range e.Bugs {
-		for _, name := range b.Properties {
-			if i := m.Property(name); i >= 0 && slices.Contains(ScenariosOf(b), m.Config.Scenario) {
-				properties = append(properties, i)
-			}
+		if slices.Contains(ScenariosOf(b), m.Config.Scenario) {
+			properties = append(properties, m.Named(b.Properties...)...)
 		}
 	}
 	return m.Requested(properties)

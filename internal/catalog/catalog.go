@@ -98,6 +98,22 @@ func Expected(c *story.Verdicts) map[string]result.Verdict {
 	return want
 }
 
+// ResultOf returns the result that decides a name with several parts (see [machine.Machine.Named]): the first that
+// fails, or else the first that is incomplete, or else the first. The search must have a result for each part.
+func ResultOf(s *result.Search, name string) *result.Result {
+	var decisive *result.Result
+	for _, i := range s.Machine.Named(name) {
+		r := s.Result(s.Machine.Properties[i].Name)
+		if r.Fails() {
+			return r
+		}
+		if decisive == nil || decisive.Holds() && !r.Holds() {
+			decisive = r
+		}
+	}
+	return decisive
+}
+
 // WithoutSpecName returns the text of an error of Entry.Machine without the name of the spec.
 func WithoutSpecName(err error) string {
 	if all, ok := err.(interface{ Unwrap() []error }); ok {

@@ -170,9 +170,9 @@ func (s *sweep) check(scenario string) error {
 	if err != nil {
 		return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("%s%s", WithoutSpecName(err), inScenario(sel))}
 	}
+	omitted := m.Named(s.omitted[scenario]...)
 	properties := slices.DeleteFunc(DefaultProperties(e, m), func(i int) bool {
-		p := &m.Properties[i]
-		return slices.Contains(s.omitted[scenario], p.Name) || s.list.Narrow && p.Kind == machine.Witness
+		return slices.Contains(omitted, i) || s.list.Narrow && m.Properties[i].Kind == machine.Witness
 	})
 	if len(properties) > 0 {
 		s.list.Sweep = append(s.list.Sweep, *s.search(m, properties))

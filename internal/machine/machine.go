@@ -21,6 +21,7 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -170,14 +171,18 @@ func (m *Machine) Property(name string) int {
 	return slices.IndexFunc(m.Properties, func(p Property) bool { return p.Name == name })
 }
 
-// Named returns the names of the properties that have the given name or Family.
-func (m *Machine) Named(name string) (names []string) {
-	for _, p := range m.Properties {
-		if p.Name == name || p.Family != "" && p.Family == name {
-			names = append(names, p.Name)
+// Named returns the indices of the properties that names from the user or the spec stand for, their parts: those with
+// such a name or Family, and for each refinement among them the fairness conditions of its abstract machine.
+func (m *Machine) Named(names ...string) (parts []int) {
+	var refinement *Refinement // the last one that is named; its fairness conditions follow it
+	for i, p := range m.Properties {
+		named := slices.Contains(names, p.Name) || p.Family != "" && slices.Contains(names, p.Family)
+		if named || refinement != nil && p.FairnessOf == refinement {
+			parts = append(parts, i)
+			refinement = cmp.Or(p.Refines, refinement)
 		}
 	}
-	return names
+	return parts
 }
 
 // Action returns the index of the action with the given name, or -1.

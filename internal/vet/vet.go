@@ -211,7 +211,7 @@ func (v *vetting) claims() {
 			for _, sel := range catalog.Selections(&c) {
 				m, err := v.entry.Machine(sel) // v.build has already reported an error here
 				for _, name := range c.Properties() {
-					if err == nil && m.Property(name) < 0 {
+					if err == nil && m.Named(name) == nil {
 						v.fail(catalog.Location(v.entry), "claim %s: no property %s", claim.ID, name)
 					}
 				}

@@ -92,3 +92,18 @@ func TestErrors(t *testing.T) {
 		}
 	}
 }
+
+// TestCheckSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
+func TestCheckSelectsParts(t *testing.T) {
+	grant := model.Do("Grant", func(s *state) { s.Granted = true })
+	abstract := &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{grant.Fair(model.Weak)}}
+	e := model.Define("unfair", "", func(*model.Config) *model.Spec[state] {
+		refines := model.Refines("L", abstract, func(s *state) state { return *s })
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{grant}, Optional: []model.Property[state]{refines}}
+	})
+	text := Respond(t.Context(), []*model.Entry{e}, []byte(`{"ask": "check", "spec": "unfair", "path": {"property": "L"}}`), func(uint64) {})
+	var got CheckResult
+	if err := json.Unmarshal(text, &got); err != nil || got.Passed || got.First == nil || got.First.Property != "L-Grant" {
+		t.Errorf("got %s, want a counterexample to L-Grant", text)
+	}
+}

@@ -86,13 +86,11 @@ func search(ctx context.Context, m *machine.Machine, o checker.Options) (*result
 // check returns the response to [OpCheck].
 func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine, progress func(uint64)) (*CheckResult, error) {
 	o := searchOptions(progress)
-	property, err := r.Path.propertyIndex(m)
-	if err != nil {
-		return nil, err
-	}
-	o.Properties = catalog.DefaultProperties(e, m)
-	if property >= 0 {
-		o.Properties = []int{property}
+	if o.Properties = m.Named(r.Path.Property); o.Properties == nil {
+		if _, err := r.Path.propertyIndex(m); err != nil {
+			return nil, err
+		}
+		o.Properties = catalog.DefaultProperties(e, m)
 	}
 	s, err := search(ctx, m, o)
 	if err != nil {
@@ -107,7 +105,7 @@ func (r *Request) check(ctx context.Context, e *model.Entry, m *machine.Machine,
 	if catalog.IsRelease(e, r.Selection.Scenario) {
 		q.Release = r.Selection.Scenario
 	}
-	if q.Fixes == nil && q.Release == "" || len(r.Selection.Set) > 0 || property >= 0 || s.Incomplete != "" {
+	if q.Fixes == nil && q.Release == "" || len(r.Selection.Set) > 0 || r.Path.Property != "" || s.Incomplete != "" {
 		return c, nil
 	}
 	c.Bugs, err = findBugs(ctx, e, q, o)
@@ -166,7 +164,11 @@ func FirstFailure(e *model.Entry, search *result.Search) *result.Result {
 	var names []string
 	for _, b := range e.Bugs {
 		if slices.Contains(catalog.ScenariosOf(b), search.Config.Scenario) {
-			names = append(names, b.Properties...)
+			for _, name := range b.Properties {
+				for _, i := range search.Machine.Named(name) {
+					names = append(names, search.Machine.Properties[i].Name)
+				}
+			}
 		}
 	}
 	for _, r := range search.Results {

@@ -77,7 +77,8 @@ async function firstPath() {
 	const property = view.property;
 	if (!property) return (await check(view.selection.fix)).first ?? emptyPath();
 	const search = await searchBackend.send(request("check", {path: emptyPath(property)}));
-	if (!search.first) throw new Error(`there is no trace for ${property} here: its verdict is “${search.results[0].verdict}”`);
+	const {verdict} = search.results.find((part) => part.verdict !== "holds") ?? search.results[0];
+	if (!search.first) throw new Error(`there is no trace for ${property} here: its verdict is “${verdict}”`);
 	return search.first;
 }
 
