@@ -266,6 +266,44 @@ func TestWrongViews(t *testing.T) {
 	}
 }
 
+// TestViewBlamesTheInitialState has a wrong view that only the last of many initial states show. Earlier ones have
+// the same normal forms.
+func TestViewBlamesTheInitialState(t *testing.T) {
+	type state = lease[uint32]
+	early := func(s *state) bool { return s.Now == 0 }
+	panics := func(s *state) bool { return []bool{true}[s.Now] }
+	always := func(*state) bool { return true }
+	for _, c := range []struct {
+		want            string
+		culprits        uint16
+		property, guard func(*state) bool
+	}{
+		{"property Early: depends on what the view hides", 1, early, always},
+		{"property Early: depends on what the view hides", 1, panics, always},
+		{"Wait: panic", 256, always, panics}, // only a sample finds it
+	} {
+		m := leaseMachine(t, func(s *model.Spec[state]) {
+			s.Init, s.IgnoreDeadlocks = nil, true
+			s.Actions = []model.Action[state]{model.Act("Wait", c.guard, func(*state) {})}
+			for wide := range uint16(40_000) {
+				s.Init = append(s.Init, state{Wide: wide})
+			}
+			for wide := range c.culprits {
+				s.Init = append(s.Init, state{Wide: wide, Now: 1})
+			}
+			s.Properties = []model.Property[state]{model.Always("Early", c.property)}
+		})
+		b := mustCheck(t.Context(), m, Options{Workers: 1}).Fault
+		if b == nil {
+			t.Fatalf("got no fault, want %q", c.want)
+		}
+		got, first := b.Fault.Error(), m.Decode(b.States[0]).(*state)
+		if !strings.HasPrefix(got, c.want) || strings.Contains(got, "step") || b.Steps() != 0 || first.Now != 1 {
+			t.Errorf("got %q after %d steps from %+v, want %q where Now is 1", got, b.Steps(), first, c.want)
+		}
+	}
+}
+
 // TestViewAndElements has messages with a deadline. Fairness for each message needs their identity, which a view that
 // shifts the deadline takes away.
 func TestViewAndElements(t *testing.T) {

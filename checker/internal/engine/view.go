@@ -134,11 +134,12 @@ func (v *viewSearch) visit(states *machine.Tree, at int) *machine.Fault {
 func (e *Expander) sampleView(i int) *machine.Fault {
 	e.normalized++
 	state := e.Batch.State(i)
-	if found, _ := e.Evaluator.CheckState(state, e.Undecided[machine.OnStates]); found < 0 && e.normalized%checkEvery != 0 {
+	found, fault := e.Evaluator.CheckState(state, e.Undecided[machine.OnStates])
+	if found < 0 && fault == nil && e.normalized%checkEvery != 0 {
 		return nil
 	}
-	fault := e.view.Check(state)
-	if fault != nil && fault.Kind == machine.NeedsHidden {
+	fault = e.view.Check(state)
+	if initial := len(e.Parents) == 0; fault != nil && fault.Kind == machine.NeedsHidden && !initial {
 		fault.What += ", after a step from the normal form of the last state"
 	}
 	return fault
@@ -146,7 +147,8 @@ func (e *Expander) sampleView(i int) *machine.Fault {
 
 // BlameView explains why b, a path that was rebuilt from normal forms, does not show what the search has found. It
 // returns b up to the first state that behaves differently from its normal form, with that fault. It also tries each
-// next step. The result is nil if there is no such state.
+// next step, and then the other initial states, of which b may have one with the same normal form. The result is nil if
+// there is no such state.
 func (e *Expander) BlameView(b *machine.Behaviour) *machine.Behaviour {
 	m := e.plan.Machine
 	if m.Spec.View == nil {
@@ -159,13 +161,17 @@ func (e *Expander) BlameView(b *machine.Behaviour) *machine.Behaviour {
 			return &machine.Behaviour{States: b.States[:i+1], Labels: b.Labels[:i], Loop: machine.NoLoop, Fault: fault}
 		}
 	}
-	if len(b.States) == 0 {
-		return nil
+	if len(b.States) > 0 {
+		for i, by := range e.Successors(b.States[b.Steps()]).Labels {
+			next := slices.Clone(e.Batch.State(i))
+			if fault := e.view.Check(next); fault != nil {
+				return &machine.Behaviour{States: append(b.States, next), Labels: append(b.Labels, by), Loop: machine.NoLoop, Fault: fault}
+			}
+		}
 	}
-	for i, by := range e.Successors(b.States[b.Steps()]).Labels {
-		next := slices.Clone(e.Batch.State(i))
-		if fault := e.view.Check(next); fault != nil {
-			return &machine.Behaviour{States: append(b.States, next), Labels: append(b.Labels, by), Loop: machine.NoLoop, Fault: fault}
+	for _, state := range m.Init {
+		if fault := e.view.Check(state); fault != nil {
+			return &machine.Behaviour{States: [][]byte{state}, Loop: machine.NoLoop, Fault: fault}
 		}
 	}
 	return nil
