@@ -7,12 +7,15 @@ import (
 )
 
 // bugs lists the known bugs of the code that this spec models, those of the report first.
+//
+// Those that the patch closes list OnlyAllowedFaults too. The search for other violations would miss it in a change of
+// dispatchRequest: it adds readd-on-start, which keeps the faulty branch from running.
 var bugs = []story.Bug{{
 	ID:         "HDDS-17430.1",
 	Title:      "replay of a PutBlock fails, and the pipeline closes",
 	Source:     "HDDS-17430",
 	Scenarios:  names{"putblock-with-raft", "both-modes"},
-	Properties: names{"NoPipelineCloseAsked", "ReplicaRecovers"},
+	Properties: names{"NoPipelineCloseAsked", "ReplicaRecovers", "OnlyAllowedFaults"},
 	Fix:        names{"on"},
 	Evidence:   story.Servers,
 }, {
@@ -20,7 +23,7 @@ var bugs = []story.Bug{{
 	Title:      "without Raft, each later write to a container fails",
 	Source:     "HDDS-17430",
 	Scenarios:  names{"putblock-without-raft", "retry", "putsmallfile"},
-	Properties: names{"NoStreamFailure", "NoApplyFailure", "WritesEventuallySucceed"},
+	Properties: names{"NoStreamFailure", "NoApplyFailure", "WritesEventuallySucceed", "OnlyAllowedFaults"},
 	Fix:        names{"on"},
 	Evidence:   story.Classes,
 }, {
@@ -37,7 +40,7 @@ var bugs = []story.Bug{{
 	Title:      "a new container is not yet in container2BCSIDMap",
 	Source:     story.Ours,
 	Scenarios:  names{"create-race"},
-	Properties: names{"NoUpdateBcsidFailure"},
+	Properties: names{"NoUpdateBcsidFailure", "OnlyAllowedFaults"},
 	Fix:        names{"on"},
 	Evidence:   story.Classes,
 }, {

@@ -15,8 +15,8 @@ import (
 // recipe has the commands that the README recommends for CI, the quickest first.
 var recipe = []string{"check --fix complete --strict", "check --fix on", "claims"}
 
-// TestRegressions puts bugs that Ozone and Ratis once had back into the specs, and checks that the recipe fails with a
-// matching counterexample. Each archive in testdata/regressions describes its bug, and has these files:
+// TestRegressions puts bugs that Ozone and Ratis once had, and absurd fixes, into the specs, and checks that the recipe
+// fails with a matching counterexample. Each archive in testdata/regressions describes its bug, and has these files:
 //
 //	spec        the name of the spec
 //	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
