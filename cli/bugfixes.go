@@ -10,6 +10,7 @@ import (
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
 	"mc/model"
+	"mc/model/result"
 	"mc/model/story"
 )
 
@@ -41,7 +42,7 @@ func (f *fixesCmd) runForBugs(e *model.Entry) error {
 				closes[set.names[0]] = append(closes[set.names[0]], text)
 			}
 		}
-		if f.worst != asExpected {
+		if f.halted() {
 			return f.giveUp()
 		}
 	}
@@ -57,6 +58,9 @@ func (f *fixesCmd) runForBugs(e *model.Entry) error {
 			description = append(description, "✓ closes "+strings.Join(ids, ", "))
 		}
 		out.definition(2, 6, fixTitle(fix), description...)
+	}
+	if f.worst != asExpected {
+		return f.giveUp()
 	}
 	return nil
 }
@@ -99,11 +103,11 @@ func (f *fixesCmd) tryAlone() error {
 	}
 	for i := range f.minimal {
 		set := &f.minimal[i]
-		repairs, bounded, err := unpatched.repairsEverything(set.names)
+		status, bounded, err := unpatched.checkSet(set.names)
 		if err != nil {
 			return err
 		}
-		set.alone, set.bounded = repairs, set.bounded || bounded
+		set.alone, set.bounded = status == result.Passed, set.bounded || bounded
 	}
 	return nil
 }
@@ -131,16 +135,10 @@ func (f *fixesCmd) bugLines(b story.Bug) (lines []string) {
 		if len(set.names) == 0 {
 			line = "✓ it is not found without a further fix"
 		}
-		if set.bounded {
-			line += " (bounded: some states were cut)"
-		}
-		lines = append(lines, line)
+		lines = append(lines, line+f.remarks(set))
 	}
-	switch {
-	case f.worst != asExpected:
-		lines = append(lines, "? incomplete")
-	case lines == nil:
-		lines = append(lines, "✗ no set that was tried closes it")
+	if lines = append(lines, f.incompleteLines()...); lines == nil {
+		return []string{"✗ no set that was tried closes it"}
 	}
 	return lines
 }

@@ -36,6 +36,17 @@ func never(name string, n uint8) model.Property[counter] {
 	return model.Always(name, func(s *counter) bool { return s.N != n })
 }
 
+// runaway leaves Home undecided with the fix run, unless the fix back is on too. The fix jump suffices alone.
+func runaway(c *model.Config, s *model.Spec[counter]) {
+	reset := func(s *counter) { s.N = 0 }
+	run, back, jump := c.Fix("run", ""), c.Fix("back", ""), c.Fix("jump", "")
+	s.Actions = append(s.Actions,
+		model.Act("Run", func(s *counter) bool { return s.N >= 5 }, func(s *counter) { s.N++ }).When(run),
+		model.Act("Back", is(6), reset).When(back), model.Do("Jump", reset).When(jump))
+	s.Within = func(s *counter) bool { return s.N < 7 }
+	s.Properties, s.Optional = append(s.Properties, model.AlwaysPossible("Home", is(0))), append(s.Optional, never("NotFive", 5))
+}
+
 var edgeSpecs = []*model.Entry{
 	counting("unfair", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Properties = append(s.Properties, never("NotNine", 9), model.Eventually("Ends", is(5)))
@@ -60,6 +71,18 @@ var edgeSpecs = []*model.Entry{
 	counting("slow", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Actions = append(s.Actions, model.Do("Wait", func(*counter) { time.Sleep(200 * time.Millisecond) }))
 	}),
+	counting("clock", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
+		off := func(s *counter) bool { return !s.On[0] }
+		s.Actions = []model.Action[counter]{
+			model.Act("Tick", off, func(s *counter) { s.N++ }).Fair(model.Weak), model.Act("Go", off, func(s *counter) { s.On[0] = true }),
+		}
+		s.Within, s.IgnoreDeadlocks, s.Terminal = func(s *counter) bool { return s.N < 5 }, true, nil
+		s.Properties = append(s.Properties, model.Eventually("Done", func(s *counter) bool { return s.On[0] }))
+	}),
+	counting("runaway", story.About{}, runaway),
+	counting("runaway-bugs", story.About{Bugs: []story.Bug{
+		{ID: "B-1", Source: story.Ours, Properties: []string{"Home"}}, {ID: "B-2", Source: story.Ours, Properties: []string{"NotFive"}},
+	}}, runaway),
 	counting("removed", story.About{}, func(c *model.Config, s *model.Spec[counter]) {
 		if !c.Fix("remove", "") {
 			s.Properties = append(s.Properties, never("NotOne", 1))
@@ -83,6 +106,10 @@ func TestNoFalsePass(t *testing.T) {
 		{"check premise --set unused=3", 2, "has no effect"},
 		{"check slow premise --workers 1 --timeout 50ms", 20, `<error message="Guarded: incomplete, since not searched: time limit`},
 		{"fixes cut", 0, `✓ on \(bounded.* repairs NotThree \(bounded\)`},
+		{"check clock", 0, `Done holds \(bounded.* behaviours that leave the bound were not checked`},
+		{"fixes runaway", 20, `✓ jump ✓ run \+ back \(bounded[^)]*\) \(may not be minimal\) \? undecided: run Each .* \? undecided for Home`},
+		{"fixes runaway --property NotFive,Home", 0, "no set of fixes makes"},
+		{"fixes runaway-bugs", 20, `B-1 ✓ jump .* \? undecided: run B-2 ✗ no set`},
 		{"fixes removed", 0, "no set of fixes"},
 		{"fixes ends", 0, "hold without a fix .* ✗ violates NoDeadlock"},
 	} {

@@ -2,14 +2,12 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"mc/checker"
 	"mc/cli/internal/explore"
 	"mc/internal/describe/plain"
 	"mc/internal/machine"
@@ -26,8 +24,10 @@ type fixesCmd struct {
 	maxSize int // of the sets to try
 
 	minimal []fixSet // the minimal sets that repair everything, smallest first
-	// decidedSizes is how many sizes of sets, from 0 on, are decided. It is len(fixes)+1 if all sets are.
-	decidedSizes int
+	// undecided has the sets with which a search is incomplete, and no property fails.
+	undecided [][]string
+	// triedSizes is how many sizes of sets, from 0 on, were tried. It is len(fixes)+1 if no set is left to try.
+	triedSizes int
 	// counterexamples[i] were found in scenarios[i] with some sets of fixes. Most other sets allow
 	// them too, and need no search.
 	counterexamples [][]counterexample
@@ -58,7 +58,8 @@ func fixesCommand(a *app) *cobra.Command {
 		Long: `Fixes searches a spec with combinations of its fixes, including those that --fix
 on leaves out. It prints the minimal sets with which every property holds: no
 fix can be left out of them. Then it describes each fix: what it changes in the
-code, and which properties it repairs by itself.
+code, and which properties it repairs by itself. If an incomplete search leaves
+a set undecided, fixes names it and tries the others; the exit code is then 20.
 
 If the spec lists known bugs, fixes prints the minimal sets for each bug, unless
 --scenario, --set or --property selects something else.`,
@@ -103,7 +104,7 @@ func (f *fixesCmd) run() error {
 	}
 	f.start()
 	for _, s := range all {
-		if f.completeResult(s) == nil {
+		if f.resultOrHalt(s) == nil {
 			return f.giveUp()
 		}
 	}
@@ -115,7 +116,7 @@ func (f *fixesCmd) run() error {
 	if err != nil {
 		return err
 	}
-	if f.worst != asExpected { // findMinimalSets has given up: a search was incomplete, or there were too many sets
+	if f.worst != asExpected { // some sets are undecided, or were not tried
 		return f.giveUp()
 	}
 	return nil
@@ -156,18 +157,27 @@ func (f *fixesCmd) scenariosWith(fixes ...string) ([]*search, error) {
 	return searches, nil
 }
 
-// completeResult returns the result of a search that ran to its end or stopped at the first violation. Otherwise it
-// logs the reason, records it for the exit code, and returns nil.
-func (f *fixesCmd) completeResult(s *search) *result.Search {
+// resultOrHalt returns the result of a search, which may be incomplete. If the search has failed, or the time is over,
+// it logs the reason, records it for the exit code, and returns nil.
+func (f *fixesCmd) resultOrHalt(s *search) *result.Search {
 	res := f.awaitOrSkip(s)
 	f.assumesView = f.assumesView || res.AssumesView()
 	reason := reasonOfEnding(res)
-	if reason == asExpected || errors.Is(res.Stopped, checker.ErrStoppedAtFirst) {
+	if reason == asExpected || reason == incomplete && f.ctx.Err() == nil {
 		return res
 	}
 	f.record(reason)
-	f.logf("%s --fix %s: %s", s, cmp.Or(strings.Join(s.selection.Fix, ","), "off"), cmp.Or(res.Crash, res.Incomplete))
+	f.logEnding(s, res)
 	return nil
+}
+
+// halted reports whether no further search should be tried.
+func (f *fixesCmd) halted() bool {
+	return f.worst > incomplete || f.worst == incomplete && f.ctx.Err() != nil
+}
+
+func (f *fixesCmd) logEnding(s *search, res *result.Search) {
+	f.logf("%s --fix %s: %s", s, cmp.Or(strings.Join(s.selection.Fix, ","), "off"), cmp.Or(res.Crash, res.Incomplete))
 }
 
 // maxFixSets limits the number of sets of fixes that are tried.
@@ -175,13 +185,13 @@ const maxFixSets = 1 << 14
 
 // findMinimalSets fills f.minimal with the minimal sets of fixes that repair everything. It tries the sets by
 // increasing size, and skips only supersets of a minimal set. It cannot start from the full set and remove fixes,
-// because a fix may itself break a property. It stops at the first search that is incomplete.
+// because a fix may itself break a property.
 func (f *fixesCmd) findMinimalSets() error {
 	sets := [][]string{nil} // of the current size
 	total := 0
 	f.counterexamples = make([][]counterexample, len(f.scenarios))
 	for len(sets) > 0 {
-		if f.decidedSizes > f.maxSize {
+		if f.triedSizes > f.maxSize {
 			return nil
 		}
 		total += len(sets)
@@ -194,20 +204,24 @@ func (f *fixesCmd) findMinimalSets() error {
 			if f.containsMinimalSet(set) {
 				continue
 			}
-			repairs, bounded, err := f.repairsEverything(set)
-			if err != nil || f.worst != asExpected {
+			status, bounded, err := f.checkSet(set)
+			if err != nil || f.halted() {
 				return err
 			}
-			if repairs {
+			switch status {
+			case result.Passed:
 				f.minimal = append(f.minimal, fixSet{names: set, bounded: bounded})
-			} else {
-				larger = append(larger, f.extensions(set)...)
+				continue
+			case result.Undecided:
+				f.undecided = append(f.undecided, set)
+				f.record(incomplete)
 			}
+			larger = append(larger, f.extensions(set)...)
 		}
 		sets = larger
-		f.decidedSizes++
+		f.triedSizes++
 	}
-	f.decidedSizes = len(f.fixes) + 1 // all larger sets contain a minimal one
+	f.triedSizes = len(f.fixes) + 1 // all larger sets contain a minimal one
 	return nil
 }
 
@@ -225,9 +239,9 @@ func (f *fixesCmd) containsMinimalSet(set []string) bool {
 	return slices.ContainsFunc(f.minimal, func(m fixSet) bool { return len(without(m.names, set)) == 0 })
 }
 
-// repairsEverything reports whether every property holds in every scenario with a set of fixes, and
-// whether that is only known up to a bound.
-func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err error) {
+// checkSet returns Passed if every property holds in every scenario with a set of fixes, Failed if one fails somewhere,
+// and otherwise Undecided. bounded reports whether a pass is only known up to a bound.
+func (f *fixesCmd) checkSet(fixes []string) (status result.Status, bounded bool, err error) {
 	// First replay the counterexamples of other sets of fixes, which is much faster than a search.
 	for i, scenario := range f.scenarios {
 		if len(f.counterexamples[i]) == 0 {
@@ -235,38 +249,46 @@ func (f *fixesCmd) repairsEverything(fixes []string) (repairs, bounded bool, err
 		}
 		s, err := scenario.withMoreFixes(fixes)
 		if err != nil {
-			return false, false, err
+			return result.Undecided, false, err
 		}
 		applies := false // also if Use fails; the search then reports that
 		_ = s.machine.Use(f.ctx, func() {
 			applies = slices.ContainsFunc(f.counterexamples[i], func(c counterexample) bool { return c.appliesTo(s) })
 		})
 		if applies {
-			return false, false, nil
+			return result.Failed, false, nil
 		}
 	}
+	var open *search // the first that is incomplete; a later one may still show a violation
 	for i, scenario := range f.scenarios {
 		s, err := scenario.withMoreFixes(fixes)
 		if err != nil {
-			return false, false, err
+			return result.Undecided, false, err
 		}
 		if lacksProperty(s, scenario) {
-			return false, false, nil
+			return result.Failed, false, nil
 		}
 		s = f.verdictSearch(s)
 		s.options.Behaviours = exceptWitnesses(s.machine) // build counterexamples, for later calls to replay
 		s.options.StopAtFirst = true
-		res := f.completeResult(s)
+		res := f.resultOrHalt(s)
 		if res == nil {
-			return false, false, nil
+			return result.Undecided, false, nil
 		}
 		f.counterexamples[i] = append(f.counterexamples[i], counterexamplesOf(res)...)
+		if res.Has(result.Failed) || len(res.Results) == 0 {
+			return result.Failed, false, nil
+		}
 		if !res.Passed() {
-			return false, false, nil
+			open = cmp.Or(open, s)
 		}
 		bounded = bounded || res.Cut > 0
 	}
-	return true, bounded, nil
+	if open != nil {
+		f.logEnding(open, open.result)
+		return result.Undecided, false, nil
+	}
+	return result.Passed, bounded, nil
 }
 
 // lacksProperty reports whether a search with a fix lacks a property that the spec has without the fix. A fix
@@ -321,7 +343,7 @@ func (c *counterexample) appliesTo(s *search) bool {
 
 func (f *fixesCmd) printMinimalSets() {
 	out, title := textWriter{f.stdout}, specTitle(f.scenarios[0].entry)
-	allSetsDecided := f.decidedSizes > len(f.fixes)
+	allSetsDecided := f.incompleteLines() == nil
 	switch {
 	case len(f.minimal) == 0 && allSetsDecided:
 		out.text(0, title+": no set of fixes makes all checked properties hold")
@@ -342,8 +364,7 @@ func (f *fixesCmd) printMinimalSets() {
 	}
 }
 
-// setText returns the names of a set of fixes. It adds a note if the set equals what --fix complete selects,
-// and another if the searches that confirmed it were cut by the spec's bound.
+// setText returns the names of a set of fixes. It adds a note if the set equals what --fix complete selects.
 func (f *fixesCmd) setText(set fixSet) string {
 	s := f.scenarios[0]
 	names := explore.ShortestFixes(s.entry, s.selection, set.names, "on")
@@ -352,19 +373,39 @@ func (f *fixesCmd) setText(set fixSet) string {
 	if err == nil && len(s.entry.Bugs) > 0 && slices.Equal(complete.enabledFixes(), set.names) {
 		text += " (--fix complete)"
 	}
+	return text + f.remarks(set)
+}
+
+// remarks returns what limits the verdict on a set that suffices, or "".
+func (f *fixesCmd) remarks(set fixSet) (text string) {
 	if set.bounded {
 		text += " (bounded: some states were cut)"
+	}
+	if slices.ContainsFunc(f.undecided, func(other []string) bool { return len(without(other, set.names)) == 0 }) {
+		text += " (may not be minimal)"
 	}
 	return text
 }
 
-// printScope prints what limits the result: the sets of fixes that were not tried, the scenarios, and the bounds of
+// incompleteLines names the sets of up to f.maxSize fixes about which nothing is known.
+func (f *fixesCmd) incompleteLines() (lines []string) {
+	if f.undecided != nil {
+		sets := mapSlice(f.undecided, func(set []string) string { return cmp.Or(strings.Join(set, " + "), "no fix") })
+		lines = append(lines, "? undecided: "+strings.Join(abbreviate(sets, 20), ", "))
+	}
+	if f.triedSizes <= min(f.maxSize, len(f.fixes)) {
+		lines = append(lines, "? incomplete: not all sets of "+plain.Count(f.triedSizes, "fix")+" or more were tried")
+	}
+	return lines
+}
+
+// printScope prints what limits the result: the sets of fixes that are not decided, the scenarios, and the bounds of
 // their searches.
 func (f *fixesCmd) printScope(searches []*search) {
 	const indent = 2
 	out := textWriter{f.stdout}
-	if f.decidedSizes <= len(f.fixes) {
-		out.text(indent, "incomplete: not all sets of "+plain.Count(f.decidedSizes, "fix")+" or more were tried")
+	for _, line := range f.incompleteLines() {
+		out.text(indent, line)
 	}
 	if f.assumesView {
 		out.text(indent, sampledView)
@@ -376,9 +417,9 @@ func (f *fixesCmd) printScope(searches []*search) {
 	out.text(indent, traces.Bounds(mapSlice(searches, func(s *search) result.Search { return *s.result })...))
 }
 
-// effectLines describes how a fix changes the verdicts. Both lists have a finished search for each scenario.
+// effectLines describes how a fix changes the verdicts. Both lists have a search for each scenario.
 func effectLines(unfixed, fixed []*search) []string {
-	var properties, repaired, partlyRepaired, broken []string
+	var properties, repaired, partlyRepaired, broken, open []string
 	for _, s := range unfixed {
 		properties = appendNew(properties, mapSlice(s.result.Results, func(r result.Result) string { return r.Property })...)
 	}
@@ -390,6 +431,8 @@ func effectLines(unfixed, fixed []*search) []string {
 		switch {
 		case e.breaks:
 			broken = append(broken, property)
+		case e.undecided:
+			open = append(open, property)
 		case e.repairs && e.leavesOpen:
 			partlyRepaired = append(partlyRepaired, name)
 		case e.repairs:
@@ -405,6 +448,7 @@ func effectLines(unfixed, fixed []*search) []string {
 	add("✓ repairs", repaired)
 	add("! repairs only in some scenarios", partlyRepaired)
 	add("✗ violates", broken)
+	add("? undecided for", open)
 	if lines == nil {
 		return []string{"changes no verdict by itself"}
 	}
@@ -412,7 +456,9 @@ func effectLines(unfixed, fixed []*search) []string {
 }
 
 // fixEffect is what a fix does to a property. Each field is true if it is so in some scenario.
-type fixEffect struct{ repairs, leavesOpen, breaks, bounded bool }
+type fixEffect struct{ repairs, leavesOpen, breaks, undecided, bounded bool }
+
+func isUndecided(r *result.Result) bool { return r.Status() == result.Undecided && !r.Abandoned }
 
 // effectOn compares the verdicts on a property without and with a fix, scenario by scenario.
 func effectOn(property string, unfixed, fixed []*search) fixEffect {
@@ -424,6 +470,8 @@ func effectOn(property string, unfixed, fixed []*search) fixEffect {
 		}
 		e.bounded = e.bounded || after.Bound > 0
 		switch {
+		case isUndecided(before) || isUndecided(after):
+			e.undecided = true
 		case before.Fails() && after.Holds():
 			e.repairs = true
 		case before.Fails():
