@@ -78,7 +78,7 @@ func naiveCoverage(m *machine.Machine) (actions []result.Count, values []int, le
 }
 
 func TestCoverageAgreesWithNaiveCoverage(t *testing.T) {
-	for seed := range uint64(300) {
+	for seed := range testenv.Size[uint64](60, 300) {
 		e := randomEntry(rand.New(rand.NewPCG(seed, 4)))
 		if seed == 0 {
 			e = entry(t, "bcsid-map")

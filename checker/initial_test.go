@@ -32,7 +32,7 @@ func manyInitial(r *rand.Rand, side uint8, n int, change func(*model.Spec[grid])
 // TestManyInitialStates has more of them than fit into a batch. A counterexample must begin in the first one that has a
 // shortest one.
 func TestManyInitialStates(t *testing.T) {
-	seeds := testenv.Size[uint64](20, 1000)
+	seeds := testenv.Size[uint64](8, 1000)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 6))
 		const side = 5

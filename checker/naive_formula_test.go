@@ -233,9 +233,10 @@ func agreeOnFormula(t *testing.T, seed uint64, f *naiveFormula, formula model.Fo
 }
 
 func TestNaiveCheckerAgreesOnFormulas(t *testing.T) {
-	seeds := testenv.Size(600, 6000)
+	seeds := testenv.Size(150, 6000)
+	first := testenv.Size[uint64](300, 0) // long counterexamples are rare, and the sample needs one
 	violated, longest, lost := 0, 0, 0
-	for seed := range uint64(seeds) {
+	for seed := first; seed < first+uint64(seeds); seed++ {
 		r := rand.New(rand.NewPCG(seed, 3))
 		f := randomNaiveFormula(r, 2+r.IntN(4))
 		f.number(&f.all)
@@ -307,7 +308,7 @@ func randomFamily(r *rand.Rand, n int) (small, large *naiveFormula) {
 func TestNaiveCheckerAgreesOnFamilies(t *testing.T) {
 	seeds, mostParts := 8000, 8
 	if testenv.Short() {
-		seeds, mostParts = 400, 6
+		seeds, mostParts = 150, 6
 	}
 	got := map[result.Verdict]int{}
 	for seed := range uint64(seeds) {
@@ -384,9 +385,10 @@ func TestTwelveProcesses(t *testing.T) {
 // TestAssumptionsThatRemember has 12 processes that wait, and are served or passed over. Each assumption must remember
 // which has happened, so the 36 states are reached with up to 3^12 different pasts. They must fit into little memory.
 func TestAssumptionsThatRemember(t *testing.T) {
-	const n, waits, served = 12, 1, 2
+	const waits, served = 1, 2
+	n := testenv.Size[uint16](8, 12)
 	family := func(shape int, all bool) (f model.Formula[random]) {
-		for i := range uint16(n) {
+		for i := range n {
 			in := func(phase uint16) model.Formula[random] {
 				return model.Now(func(s *random) bool { return s.N == 3*i+phase })
 			}
@@ -458,7 +460,7 @@ func TestFormulaExceedsMemory(t *testing.T) {
 			Properties: []model.Property[random]{model.Temporal("F", f.Or(model.Now(func(*random) bool { return false }).Eventually()))},
 		}
 	}), model.Selection{})
-	r := mustCheck(t.Context(), m, Options{MaxMemory: 12 << 20, Workers: 1})
+	r := mustCheck(t.Context(), m, Options{MaxMemory: testenv.Size[int64](6, 12) << 20, Workers: 1})
 	if r.Results[0].Verdict != result.Incomplete || !errors.Is(r.Stopped, ErrMemoryLimit) || !strings.Contains(r.Incomplete, "in parts") {
 		t.Errorf("got %s, %v, want the memory limit", r.Results[0].Verdict, r.Stopped)
 	}

@@ -59,7 +59,7 @@ func naivePossible(m *machine.Machine, property, depth int) (_ result.Verdict, s
 }
 
 func TestNaiveCheckerAgreesOnAlwaysPossible(t *testing.T) {
-	seeds := testenv.Size(80, 6000)
+	seeds := testenv.Size(30, 6000)
 	const noLimit = 100
 	verdicts := map[result.Verdict]int{}
 	for seed := range uint64(seeds) {

@@ -66,7 +66,7 @@ func refinementEntry(r *rand.Rand) *model.Entry {
 // TestRefinement compares Refines with the same statement as a step invariant and an invariant, which
 // the naive checker checks.
 func TestRefinement(t *testing.T) {
-	machines := testenv.Size(150, 5000)
+	machines := testenv.Size(70, 5000)
 	got := map[string]int{}
 	for seed := range uint64(machines) {
 		m := machineOf(t, refinementEntry(rand.New(rand.NewPCG(seed, 6))), model.Selection{})
@@ -93,7 +93,7 @@ func TestRefinement(t *testing.T) {
 // looks for a fair loop that never takes the abstract action, although that is enabled always (weak) or somewhere
 // (strong).
 func TestRefinementWithFairness(t *testing.T) {
-	machines := testenv.Size(200, 10000)
+	machines := testenv.Size(100, 10000)
 	got := map[string]int{}
 	for seed := range uint64(machines) {
 		r := rand.New(rand.NewPCG(seed, 7))
@@ -157,7 +157,7 @@ func TestRefinementWithFairness(t *testing.T) {
 		}
 	}
 	t.Log(got)
-	if min(got["holds"], got["violated"]) < machines/10 || min(got["taken, weak"], got["taken, strong"]) < machines/200 {
+	if min(got["holds"], got["violated"]) < machines/10 || min(got["taken, weak"], got["taken, strong"]) < max(machines/200, 1) {
 		t.Errorf("got %v: the machines are too similar", got)
 	}
 }

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 	"unsafe"
 
 	"mc/internal/test/machinetest"
-	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
 )
@@ -30,7 +30,7 @@ func TestWatchdog(t *testing.T) {
 		{"once", "once", "Right(by=0): does not return: more than 40ms, in the state N=5, M=7", 12},
 	} {
 		for _, workers := range []int{1, 3} {
-			t.Run(c.name, func(t *testing.T) {
+			inBubble(t, c.name, func(t *testing.T) {
 				m := machinetest.Spins(t, c.at)
 				r := mustCheck(t.Context(), m, Options{Workers: workers, StepTimeout: 40 * time.Millisecond})
 				if !r.Hangs() || !errors.Is(r.Stopped, ErrStepTimeout) {
@@ -97,10 +97,9 @@ func TestGoexit(t *testing.T) {
 func spinningOf(state []byte) spinning { return *(*spinning)(unsafe.Pointer(&state[0])) }
 
 // TestWatchdogIsPatient checks that slow steps are not reported if they end.
-func TestWatchdogIsPatient(t *testing.T) {
-	if testenv.Short() {
-		t.Skip("long")
-	}
+func TestWatchdogIsPatient(t *testing.T) { synctest.Test(t, testWatchdogIsPatient) }
+
+func testWatchdogIsPatient(t *testing.T) {
 	e := model.Define("slow", "", func(*model.Config) *model.Spec[spinning] {
 		return &model.Spec[spinning]{
 			Init: []spinning{{}},
@@ -120,4 +119,10 @@ func TestWatchdogIsPatient(t *testing.T) {
 	if r.Fault != nil || r.Distinct != 201 {
 		t.Errorf("got fault %v and %d states, want none and 201", r.Fault, r.Distinct)
 	}
+}
+
+// inBubble runs a subtest with the clock of package synctest. It stands still while a goroutine can run, so a busy
+// machine cannot make a call seem to hang.
+func inBubble(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) { synctest.Test(t, test) })
 }

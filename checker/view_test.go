@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mc/internal/describe"
@@ -66,7 +67,7 @@ func normalForms(m *machine.Machine) uint64 {
 
 // TestViewAgreesWithTheWholeSpace compares searches with and without a view. A wrong one must be an error, or harmless.
 func TestViewAgreesWithTheWholeSpace(t *testing.T) {
-	seeds := testenv.Size[uint64](150, 6000)
+	seeds := testenv.Size[uint64](60, 6000)
 	seen := map[string]int{}
 	for seed := range seeds {
 		m, plain, right := machinetest.Viewed(t, seed)
@@ -194,7 +195,9 @@ func TestViewOfAClock(t *testing.T) {
 	}
 }
 
-func TestWrongViews(t *testing.T) {
+func TestWrongViews(t *testing.T) { synctest.Test(t, testWrongViews) }
+
+func testWrongViews(t *testing.T) {
 	type (
 		state = lease[uint32]
 		spec  = model.Spec[state]

@@ -284,7 +284,7 @@ func TestFormatsOfBugs(t *testing.T) {
 func TestGreenWithKnownBugs(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
 	results := filepath.Join(t.TempDir(), "results.xml")
-	for seed := range testenv.Size[uint64](60, 300) {
+	for seed := range testenv.Size[uint64](20, 300) {
 		spec := newRandomSpec(rand.New(rand.NewPCG(47, seed)))
 		g := newReference(spec)
 		if len(spec.bugs) == 0 || len(g.cut) > 0 {

@@ -12,6 +12,7 @@ import (
 
 	"mc/internal/test/testenv"
 	"mc/model"
+	"mc/model/story"
 	"mc/spec"
 )
 
@@ -22,6 +23,15 @@ func TestCommand(t *testing.T) {
 	searches, _ := (&selection{}).searches(a)
 	fixed, _ := (&selection{fixes: []string{"on"}, properties: []string{"all"}}).searches(a)
 	r := &claimsCmd{searcher: &searcher{app: a}, long: true, shared: map[string]*search{}}
+	if testenv.Short() {
+		for _, e := range spec.All {
+			for i, claim := range e.Claims {
+				if i%20 == 0 || slices.ContainsFunc(claim.Verdicts, func(v story.Verdicts) bool { return len(v.Scenarios) == 0 }) {
+					r.ids = append(r.ids, claim.ID)
+				}
+			}
+		}
+	}
 	if err := r.plan(); err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +63,7 @@ func TestCommand(t *testing.T) {
 			none++
 		}
 	}
-	if len(searches) < 200 || none == 0 {
+	if len(searches) < testenv.Size(50, 200) || none == 0 {
 		t.Errorf("only %d searches, %d without a scenario", len(searches), none)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // unless its fix is on.
 func TestStateGraph(t *testing.T) {
 	const most = 12
-	for _, e := range testenv.Sample(3, filter(spec.All, func(e *model.Entry) bool { return e.Bug != "" })) {
+	for _, e := range testenv.Sample(4, filter(spec.All, func(e *model.Entry) bool { return e.Bug != "" })) {
 		for _, fix := range []string{"off", "on"} {
 			m, err := e.Machine(model.Selection{Scenario: catalog.Scenarios(e)[0].Scenario, Fix: []string{fix}})
 			if err != nil {

@@ -47,7 +47,7 @@ type greenTrial struct {
 // reference, and all formats must agree. Without limits, mc must also decide everything.
 func TestGreenMeansChecked(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "")
-	seeds, codes := testenv.Size(200, 5000), map[int]int{}
+	seeds, codes := testenv.Size(80, 5000), map[int]int{}
 	for seed := range seeds {
 		if *onlySeed >= 0 {
 			seed = *onlySeed
@@ -63,7 +63,7 @@ func TestGreenMeansChecked(t *testing.T) {
 	}
 	t.Log("exit codes:", codes)
 	for _, code := range []int{0, 10, 11, 12, 13, 20} {
-		if codes[code] < seeds/200 {
+		if codes[code] < max(seeds/200, 1) {
 			t.Errorf("got the exit codes %v, want more of %d", codes, code)
 		}
 	}

@@ -67,7 +67,7 @@ const (
 )
 
 func TestSettingsInVariables(t *testing.T) {
-	for _, c := range testenv.Sample(3, []struct {
+	for _, c := range testenv.Sample(4, []struct {
 		args       string
 		code       int
 		want       string
@@ -116,7 +116,7 @@ func TestSpecsShareVariable(t *testing.T) {
 func TestVariablesInParallelSearches(t *testing.T) {
 	e := assigning("a", deep, new(uint32))
 	var searches sync.WaitGroup
-	for i := range testenv.Size(6, 16) {
+	for i := range testenv.Size(4, 16) {
 		fix := []string{"off", "on"}[i%2]
 		searches.Go(func() {
 			m, err := e.Machine(model.Selection{Fix: []string{fix}})

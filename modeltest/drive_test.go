@@ -104,7 +104,8 @@ func (x *table) distances() []int {
 // find the change if it is reachable, with a shortest behaviour, and accept all other systems.
 func TestPlantedBugs(t *testing.T) {
 	found, hidden := 0, 0
-	for n := range uint64(200) {
+	machines := testenv.Size(60, 200)
+	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		spec := randomTable(r)
 		system := spec
@@ -139,8 +140,8 @@ func TestPlantedBugs(t *testing.T) {
 			}
 		}
 	}
-	if min(found, hidden) < 20 {
-		t.Errorf("%d changes found, %d unreachable; want at least 20 of each", found, hidden)
+	if min(found, hidden) < machines/10 {
+		t.Errorf("%d changes found, %d unreachable; want at least %d of each", found, hidden, machines/10)
 	}
 }
 
@@ -149,7 +150,8 @@ func TestPlantedBugs(t *testing.T) {
 func TestLateBugs(t *testing.T) {
 	const times = 6
 	found, want, got := 0, 0, 0
-	for n := range uint64(40) {
+	machines := testenv.Size(12, 40)
+	for n := range uint64(machines) {
 		spec := randomTable(rand.New(rand.NewPCG(*seed, n)))
 		type state struct{ at, taken int }
 		least := map[state]int{{0, 0}: 0}
@@ -198,8 +200,8 @@ func TestLateBugs(t *testing.T) {
 		}
 	}
 	t.Logf("%d bugs found after %d steps; %d would do", found, got, want)
-	if found < 10 || got < want || got > want*3/2 {
-		t.Error("want at least 10 bugs and at most 50 % more steps")
+	if found < machines/4 || got < want || got > want*3/2 {
+		t.Errorf("want at least %d bugs and at most 50 %% more steps", machines/4)
 	}
 }
 
@@ -224,7 +226,7 @@ func TestInternalSteps(t *testing.T) { synctest.Test(t, testInternalSteps) }
 
 func testInternalSteps(t *testing.T) {
 	found, missed := 0, 0
-	machines := testenv.Size(100, 300)
+	machines := testenv.Size(40, 300)
 	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		spec := randomTable(r)

@@ -75,7 +75,7 @@ func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
 
 func testHangs(t *testing.T) {
 	hung := 0
-	machines := testenv.Size(80, 200)
+	machines := testenv.Size(40, 200)
 	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		x := randomTable(r)

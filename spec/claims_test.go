@@ -18,7 +18,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files")
 
-// TestClaims checks the scenarios of all claims: with MC_LONG=1 or -update all of them, and otherwise every 20th.
+// TestClaims checks the scenarios of all claims: with MC_LONG=1 or -update all of them, and otherwise every 60th.
 // Verdicts must agree with the claim, and state counts with the golden file, so that no change of a spec goes
 // unnoticed.
 func TestClaims(t *testing.T) {
@@ -67,7 +67,7 @@ func (c *claimChecker) checkClaim(claim story.Claim) {
 	for i := range claim.Verdicts {
 		one := &claim.Verdicts[i]
 		for _, sel := range catalog.Selections(one) {
-			sampled := !one.Long && c.searches%20 == 0
+			sampled := !one.Long && c.searches%60 == 0
 			c.searches++
 			if !testenv.Short() || *update || sampled {
 				c.checkScenario(claim.ID, one, sel)

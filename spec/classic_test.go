@@ -3,6 +3,7 @@ package spec
 import (
 	"testing"
 
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
 	"mc/modeltest"
@@ -33,14 +34,14 @@ func TestSameValueAgain(t *testing.T) {
 // the same steps, without partial-order reduction. SPIN also counts a state before the first
 // process exists.
 func TestRingCounts(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample(3, []struct {
 		scenario string
 		procs    int
 		spin     uint64
 	}{
 		{"large-steps", 3, 211}, {"large-steps", 4, 2_473}, {"large-steps", 5, 36_481},
 		{"small-steps", 3, 1_183}, {"small-steps", 4, 25_129},
-	} {
+	}) {
 		r := modeltest.Search(t, ring.Entry, model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
 		if r.Distinct != c.spin-1 || !r.Exhausted {
 			t.Errorf("%s, %d processes: got %d states, want %d", c.scenario, c.procs, r.Distinct, c.spin-1)

@@ -24,7 +24,7 @@ func TestITFRoundTrip(t *testing.T) {
 	itf := traces.Formats[slices.IndexFunc(traces.Formats, func(f traces.Format) bool { return f.Name == "itf" })]
 	maxStates := testenv.Size[uint64](3000, 300_000)
 	seen := map[string]bool{}
-	for _, e := range All {
+	for _, e := range testenv.Sample(3, All) {
 		m := machinetest.New(t, e, model.Selection{Scenario: catalog.DefaultScenarios(e)[0]})
 		var all []int
 		for i := range m.Properties {

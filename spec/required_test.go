@@ -38,7 +38,7 @@ func TestSameRequiredProperties(t *testing.T) {
 				all = append(all, catalog.NamedScenario{Selection: vet.Changed(m, model.Selection{}, i, value)})
 			}
 		}
-		for _, sel := range testenv.Sample(15, all) {
+		for _, sel := range testenv.Sample(40, all) {
 			want := want
 			stuckWorker := sel.Scenario == "stuck-worker" || sel.Scenario == "outages" ||
 				fmt.Sprint(sel.Set["stuck-worker"]) == "true"

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mc/internal/logs"
@@ -25,12 +26,13 @@ func TestLogsWithGaps(t *testing.T) {
 		bug, hit := wanted(t, dir)
 		happened[sample{"released/" + filepath.Base(dir) + "/*.gz", bug}] = hit
 	}
-	for s, hit := range happened {
+	samples := slices.SortedFunc(maps.Keys(happened), func(a, b sample) int { return strings.Compare(a.files+a.bug, b.files+b.bug) })
+	for _, s := range testenv.Sample(3, samples) {
 		if testenv.Short() && isLarge(s.files) {
 			continue
 		}
 		files, _ := filepath.Glob("testdata/logs/" + s.files)
-		checkGaps(t, s.files, files, s.bug, hit)
+		checkGaps(t, s.files, files, s.bug, happened[s])
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // TestLogsOfRatisReleases checks the logs of OM and Ratis in testdata/logs/released. The file want says "hit BUG" or "no BUG".
 // No other bug may be a hit, and logs without a bug must leave nothing undecided.
 func TestLogsOfRatisReleases(t *testing.T) {
-	for _, dir := range releasedSets(t) {
+	for _, dir := range testenv.Sample(3, releasedSets(t)) {
 		bug, stuck := wanted(t, dir)
 		files, _ := filepath.Glob(dir + "/*.gz")
 		all := diagnose(t, files...)
@@ -36,7 +36,7 @@ func TestLogsOfRatisReleases(t *testing.T) {
 // must not become wrong.
 func TestLogsWithoutAServer(t *testing.T) {
 	t.Parallel()
-	for _, dir := range testenv.Sample(4, releasedSets(t)) {
+	for _, dir := range testenv.Sample(6, releasedSets(t)) {
 		bug, stuck := wanted(t, dir)
 		files, _ := filepath.Glob(dir + "/*.gz")
 		for i, missing := range files {
@@ -74,7 +74,7 @@ func wanted(t *testing.T, dir string) (bug string, hit bool) {
 // TestLogsRotated splits each log into files as log4j does. That must not change an answer.
 func TestLogsRotated(t *testing.T) {
 	t.Parallel()
-	for _, set := range []string{"om-finding1", "om-download-refused", "scm-stranded"} {
+	for _, set := range testenv.Sample(3, []string{"om-finding1", "om-download-refused", "scm-stranded"}) {
 		files, _ := filepath.Glob("testdata/logs/released/" + set + "/*.log.gz")
 		dir, rotated := t.TempDir(), []string{}
 		for _, file := range files {

@@ -70,6 +70,9 @@ var logSamples = []struct {
 
 func TestLogSamples(t *testing.T) {
 	for _, r := range logSamples {
+		if testenv.Short() && isLarge(r.files) {
+			continue
+		}
 		files, err := filepath.Glob("testdata/logs/" + r.files)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: no files", r.files)
@@ -117,7 +120,7 @@ func isLarge(files string) bool { return strings.HasPrefix(files, "released/om-"
 // none is.
 func TestLogsCut(t *testing.T) {
 	t.Parallel()
-	for _, p := range periods {
+	for _, p := range testenv.Sample(3, periods) {
 		if testenv.Short() && isLarge(p.files) {
 			continue
 		}
@@ -133,7 +136,7 @@ func TestLogsCut(t *testing.T) {
 // TestLogsDamaged leaves out the first line of an event, but not its stack trace.
 func TestLogsDamaged(t *testing.T) {
 	t.Parallel()
-	for _, p := range periods {
+	for _, p := range testenv.Sample(2, periods) {
 		if testenv.Short() && isLarge(p.files) {
 			continue
 		}
@@ -245,7 +248,7 @@ func sampleTimes(events []*logs.Event, large bool) []string {
 		short, long = 2, 10
 	}
 	if testenv.Short() {
-		return spread(times, min(short, 4))
+		return spread(times, 2)
 	}
 	sample := append(spread(times, short), spread(times, long)...)
 	return slices.Compact(slices.Sorted(slices.Values(sample)))

@@ -24,11 +24,11 @@ func TestTwins(t *testing.T) {
 		long bool
 	}{
 		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 3, "ballots": 1}, paxosTwin, false},
-		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 4, "ballots": 1}, paxosTwin, false},
-		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 2, "ballots": 1}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 4, "ballots": 1}, paxosTwin, true},
+		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 2, "ballots": 1}, paxosTwin, true},
 		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 3, "ballots": 0}, paxosTwin, false},
-		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 3, "ballots": 2}, paxosTwin, false},
-		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 1, "ballots": 2}, paxosTwin, false},
+		{"paxos-commit", story.Settings{"rms": 1, "acceptors": 3, "ballots": 2}, paxosTwin, true},
+		{"paxos-commit", story.Settings{"rms": 2, "acceptors": 1, "ballots": 2}, paxosTwin, true},
 		{"peterson", story.Settings{"procs": 2}, petersonTwin, false},
 		{"peterson", story.Settings{"procs": 3}, petersonTwin, false},
 		{"peterson", story.Settings{"procs": 4}, petersonTwin, false},
@@ -82,7 +82,7 @@ func TestCounts(t *testing.T) {
 // TestOptionalProperties checks optional properties, and required ones that are
 // violated with other settings.
 func TestOptionalProperties(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Sample(2, []struct {
 		spec, property string
 		set            story.Settings
 		want           result.Verdict
@@ -102,7 +102,7 @@ func TestOptionalProperties(t *testing.T) {
 		{"broadcast", "Unforged", story.Settings{"procs": 3}, result.Violated},
 		{"chandy-lamport", "Possible", story.Settings{"ordered": false}, result.Violated},
 		{"chandy-lamport", "Complete", story.Settings{"ordered": false}, result.Violated},
-	} {
+	}) {
 		t.Run(fmt.Sprint(c.property, c.set), func(t *testing.T) {
 			m := machineOf(t, c.spec, c.set)
 			r := checkertest.Check(t, m, checker.Options{Properties: []int{m.Property(c.property)}})

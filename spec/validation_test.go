@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/internal/describe"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/record"
 	"mc/modeltest"
@@ -25,7 +26,7 @@ func TestTraceValidation(t *testing.T) {
 			events := record.NewWriter(&file)
 			r := rand.New(rand.NewPCG(1, 1))
 			evaluator, state := m.NewEvaluator(nil), m.Init[0]
-			for range 300 {
+			for range testenv.Size(60, 300) {
 				if within, fault := evaluator.Within(state); !within || fault != nil {
 					break
 				}

@@ -10,6 +10,7 @@ import (
 	"mc/internal/catalog"
 	"mc/internal/test/checkertest"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
 	"mc/traces"
@@ -37,12 +38,13 @@ func TestVerdicts(t *testing.T) {
 		}
 		for _, scenario := range catalog.DefaultScenarios(e) {
 			m := machinetest.New(t, e, model.Selection{Scenario: scenario, Fix: []string{"on"}})
-			search := checkertest.Check(t, m, checker.Options{Properties: catalog.DefaultProperties(e, m), Traces: true})
+			o := checker.Options{Properties: catalog.DefaultProperties(e, m), NoCoverage: testenv.Short(), Traces: !testenv.Short()}
 			command := "mc check " + e.Name + " --scenario " + scenario + " --fix on"
-			lines := verdictLines(t, search)
+			lines := verdictLines(t, checkertest.Check(t, m, o))
 			all.WriteString(command + "\n" + lines + "\n")
 			if !*update && lines != pinned[command] {
-				reportChange(t, command, search, lines, pinned[command])
+				o.Traces = true
+				reportChange(t, command, checkertest.Check(t, m, o), lines, pinned[command])
 			}
 		}
 	}

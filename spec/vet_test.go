@@ -8,9 +8,9 @@ import (
 	"mc/modeltest"
 )
 
-// TestSpecs looks for errors in the code of the specs. The four large ones need MC_LONG=1.
+// TestSpecs looks for errors in the code of the specs. Without MC_LONG=1, it takes some of the small ones.
 func TestSpecs(t *testing.T) {
-	for _, e := range All {
+	for _, e := range testenv.Sample(3, All) {
 		if e.Bug == "" || !testenv.Short() {
 			t.Run(e.Name, func(t *testing.T) { modeltest.Run(t, e) })
 		}

@@ -10,6 +10,7 @@ import (
 	"mc/checker"
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/result"
 )
@@ -21,7 +22,8 @@ type place struct{ N uint8 }
 // with this remainder.
 func TestDue(t *testing.T) {
 	due, mayStay, mayReturn, many := 0, 0, 0, 0
-	for n := range uint64(400) {
+	machines := testenv.Size(120, 400)
+	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		states, divisor := 2+r.IntN(8), 2+r.IntN(4)
 		read := r.IntN(min(states, divisor))
@@ -100,8 +102,8 @@ func TestDue(t *testing.T) {
 	}
 	t.Logf("the system must leave for good in %d machines, %d of them with several possible states; it may return in %d and stay in %d",
 		due, many, mayReturn, mayStay)
-	if min(many, mayReturn, mayStay) < 10 {
-		t.Error("want at least 10 of each")
+	if min(many, mayReturn, mayStay) < machines/40 {
+		t.Errorf("want at least %d of each", machines/40)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"mc/internal/describe"
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/record"
 	"mc/model/result"
@@ -24,7 +25,8 @@ var seed = flag.Uint64("seed", 1, "seed of random machines and traces")
 // Most traces are changed: an event is replaced, dropped or swapped.
 func TestNaive(t *testing.T) {
 	accepted, rejected, late := 0, 0, 0
-	for n := range uint64(1500) {
+	machines, least := testenv.Size[uint64](450, 1500), testenv.Size(12, 40)
+	for n := range machines {
 		r := rand.New(rand.NewPCG(*seed, n))
 		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
@@ -62,8 +64,8 @@ func TestNaive(t *testing.T) {
 		}
 	}
 	t.Logf("%d traces accepted, %d rejected, %d of them after the first event", accepted, rejected, late)
-	if min(accepted, rejected, late) < 40 {
-		t.Error("want at least 40 of each")
+	if min(accepted, rejected, late) < least {
+		t.Errorf("want at least %d of each", least)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 // two files. The last event of the second file may be a call that does not return. The view of the machines is
 // wrong, which must not matter.
 func TestGivenRunNaive(t *testing.T) {
-	machines := testenv.Size[uint64](400, 10000)
+	machines := testenv.Size[uint64](200, 10000)
 	seen := map[string]int{}
 	enough := maxGoalSearchBytes
 	defer func() { maxGoalSearchBytes = enough }()

@@ -9,6 +9,7 @@ import (
 
 	"mc/internal/machine"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/record"
 )
@@ -17,7 +18,8 @@ import (
 // traces. Some calls have no end.
 func TestOrder(t *testing.T) {
 	accepted, rejected := 0, 0
-	for n := range uint64(1000) {
+	machines := testenv.Size(300, 1000)
+	for n := range uint64(machines) {
 		r := rand.New(rand.NewPCG(*seed, n))
 		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
 		if len(m.Init) == 0 {
@@ -67,8 +69,8 @@ func TestOrder(t *testing.T) {
 		}
 	}
 	t.Logf("%d accepted, %d rejected", accepted, rejected)
-	if min(accepted, rejected) < 20 {
-		t.Error("want at least 20 of each")
+	if min(accepted, rejected) < machines/50 {
+		t.Errorf("want at least %d of each", machines/50)
 	}
 }
 
@@ -131,8 +133,9 @@ func possible(m *machine.Machine, calls []interval, internal []string) bool {
 // TestManyOpenCalls checks a trace whose events allow too many states at a time.
 func TestManyOpenCalls(t *testing.T) {
 	type flags struct{ Begun, Done [20]bool }
+	calls := testenv.Size(14, 20)
 	e := model.Define("flags", "", func(*model.Config) *model.Spec[flags] {
-		i := model.Below[uint8]("i", 20)
+		i := model.Below[uint8]("i", calls)
 		return &model.Spec[flags]{Init: []flags{{}}, Actions: []model.Action[flags]{
 			model.Act1("Begin", i, func(s *flags, i uint8) bool { return !s.Begun[i] }, func(s *flags, i uint8) { s.Begun[i] = true }),
 			model.Act1("Do", i, func(s *flags, i uint8) bool { return s.Begun[i] && !s.Done[i] }, func(s *flags, i uint8) { s.Done[i] = true }),
@@ -142,11 +145,11 @@ func TestManyOpenCalls(t *testing.T) {
 	m := machinetest.New(t, e, model.Selection{})
 	var events []record.Event
 	for _, action := range []string{"Begin", "End"} {
-		for i := range 20 {
+		for i := range calls {
 			events = append(events, record.Event{Action: action, Args: record.Values{"i": i}})
 		}
 	}
-	if n, err := ValidateTrace(m, []string{"Do"}, written(t, events)); n != 40 || err != nil {
+	if n, err := ValidateTrace(m, []string{"Do"}, written(t, events)); n != 2*calls || err != nil {
 		t.Errorf("got %d, %v", n, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mc/internal/machine"
+	"mc/internal/test/testenv"
 	"mc/model"
 )
 
@@ -73,8 +74,8 @@ func TestWrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	w, batch := m.NewWorker(), m.NewBatch(1)
-	wrapped := 0
-	for range 20_000 {
+	steps, wrapped := testenv.Size(4000, 20_000), 0
+	for range steps {
 		from, to = random(), random()
 		if r.IntN(2) == 0 { // otherwise nearly every step wraps an integer
 			to = from
@@ -104,8 +105,8 @@ func TestWrap(t *testing.T) {
 			wrapped++
 		}
 	}
-	if wrapped < 5_000 || wrapped > 15_000 {
-		t.Errorf("got %d steps that wrap of 20,000, want some of both", wrapped)
+	if wrapped < steps/4 || wrapped > steps*3/4 {
+		t.Errorf("got %d steps that wrap of %d, want some of both", wrapped, steps)
 	}
 }
 

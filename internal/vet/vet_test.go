@@ -270,6 +270,7 @@ var specErrors = []struct {
 	{"step that does not end", "Rise: does not return: more than 50ms, in the state", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
 			for end := time.Now().Add(time.Second); bad && s.N == 1 && time.Now().Before(end); {
+				time.Sleep(testenv.Size(time.Millisecond, 0))
 				runtime.Gosched()
 			}
 			s.N = 2

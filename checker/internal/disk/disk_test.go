@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mc/checker"
@@ -80,7 +81,7 @@ func compare(t *testing.T, name any, got, want *result.Search) {
 // TestRandomMachines compares the results with those of the search in memory, from the start and
 // from a level where the search in memory ended. Tables have room for only a few states.
 func TestRandomMachines(t *testing.T) {
-	seeds := testenv.Size[uint64](24, 400)
+	seeds := testenv.Size[uint64](8, 400)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))
 		m := machinetest.New(t, machinetest.RandomEntry(r), model.Selection{})
@@ -112,7 +113,7 @@ func TestRandomMachines(t *testing.T) {
 func TestInterruptions(t *testing.T) {
 	var left atomic.Int64
 	var cancel context.CancelFunc
-	m := machinetest.New(t, machinetest.GridEntry(9, func(s *model.Spec[machinetest.Grid]) {
+	m := machinetest.New(t, machinetest.GridEntry(testenv.Size[uint8](5, 9), func(s *model.Spec[machinetest.Grid]) {
 		s.Terminal = func(*machinetest.Grid) bool { return true }
 		s.Within = func(*machinetest.Grid) bool {
 			if left.Add(-1) == 0 {
@@ -129,7 +130,7 @@ func TestInterruptions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		left.Store(1000)
+		left.Store(testenv.Size[int64](200, 1000))
 		ended := s.Run(ctx)
 		left.Store(0)
 		got, err := s.Finish(t.Context(), ended)
@@ -147,8 +148,8 @@ func TestInterruptions(t *testing.T) {
 }
 
 func TestBeyondMemory(t *testing.T) {
-	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": testenv.Size(5, 6)}})
-	bytes := testenv.Size[int64](90_000, 500_000)
+	m := machinetest.New(t, machinetest.Find(t, spec.All, "two-phase"), model.Selection{Set: map[string]any{"rms": testenv.Size(4, 6)}})
+	bytes := testenv.Size[int64](20_000, 500_000)
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "log"), MaxMemory: bytes, Workers: 2, Behaviours: []int{}}
 	got, err := checker.Check(t.Context(), m, o)
 	if _, missing := checker.OpenDiskSearch(m, o); err != nil || missing != nil {
@@ -164,7 +165,9 @@ func TestBeyondMemory(t *testing.T) {
 	compare(t, "symmetry", inFiles(t.Context(), t, m, o), inMemory(t, m, o))
 }
 
-func TestFaults(t *testing.T) {
+func TestFaults(t *testing.T) { synctest.Test(t, testFaults) }
+
+func testFaults(t *testing.T) {
 	type grid = machinetest.Grid
 	odd := func(effect func(*grid)) *machine.Machine {
 		return machinetest.New(t, machinetest.GridEntry(3, func(s *model.Spec[grid]) {
@@ -194,10 +197,11 @@ func TestFaults(t *testing.T) {
 
 // corner returns a grid with an early violation, and a late one to which many traces lead.
 func corner(t *testing.T) *machine.Machine {
-	return machinetest.New(t, machinetest.GridEntry(6, func(s *model.Spec[machinetest.Grid]) {
+	side := testenv.Size[uint8](4, 6)
+	return machinetest.New(t, machinetest.GridEntry(side, func(s *model.Spec[machinetest.Grid]) {
 		s.Properties = append(s.Properties,
 			model.Always("Early", func(s *machinetest.Grid) bool { return s.N[0] < 2 }),
-			model.Always("Late", func(s *machinetest.Grid) bool { return s.N != [4]uint8{6, 6, 6, 6} }))
+			model.Always("Late", func(s *machinetest.Grid) bool { return s.N != [4]uint8{side, side, side, side} }))
 	}), model.Selection{})
 }
 
@@ -271,7 +275,7 @@ func TestEveryFileIsChecked(t *testing.T) {
 	}
 	o.MaxDepth = 4
 	want := inFiles(t.Context(), t, m, o)
-	stride := testenv.Size(23, 1)
+	stride := testenv.Size(47, 1)
 	try := func(name, how string, change func(path string) error) {
 		t.Helper()
 		if err := errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(intact)), change(filepath.Join(dir, name))); err != nil {
@@ -345,7 +349,7 @@ func open(t *testing.T, m *machine.Machine, o checker.Options) *checker.DiskSear
 // TestRepeatedSteps takes each step twice, with different memory. The second must write the same bytes as the first,
 // and must not count the states of the first as known.
 func TestRepeatedSteps(t *testing.T) {
-	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 2, Workers: 1}
+	m, o := torus(t, testenv.Size[uint16](5, 9)), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 2, Workers: 1}
 	begin(t, m, o)
 	r := rand.New(rand.NewPCG(1, 1))
 	for s := open(t, m, o); !s.Done(); {
@@ -374,8 +378,8 @@ func TestRepeatedSteps(t *testing.T) {
 // TestUnsavedLevels abandons a search some levels after its last record, as a killed process does. The files then have
 // states and an index that are ahead of the record.
 func TestUnsavedLevels(t *testing.T) {
-	m, o := torus(t, 9), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: 3000}
-	for depth := 2; depth < 20; depth += 4 {
+	m, o := torus(t, testenv.Size[uint16](6, 9)), checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), MaxMemory: 3000}
+	for depth := 2; depth < testenv.Size(11, 20); depth += 4 {
 		o.MaxDepth = depth
 		inFiles(t.Context(), t, m, o)
 		s, unlock, err := disk.Begin(t.Context(), m, engine.Options{Checkpoint: o.Checkpoint, MaxMemory: 1000, MaxDepth: depth + 3})
@@ -434,7 +438,7 @@ func TestCandidatesAreOpenedOnce(t *testing.T) {
 // TestDeepSearch has one state in each level. The record, which is also in memory, must not have a row for each.
 func TestDeepSearch(t *testing.T) {
 	type counter struct{ N uint16 }
-	const levels = 1000
+	levels := testenv.Size[uint16](300, 1000)
 	m := machinetest.New(t, model.Define("deep", "", func(*model.Config) *model.Spec[counter] {
 		return &model.Spec[counter]{
 			Init:       []counter{{}},
@@ -445,7 +449,7 @@ func TestDeepSearch(t *testing.T) {
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "file"), Partitions: 16, Workers: 1, MaxMemory: 1 << 20}
 	compare(t, "deep", inFiles(t.Context(), t, m, o), inMemory(t, m, checker.Options{}))
 	record, err := os.ReadFile(fmt.Sprint(o.Checkpoint, ".parts/level-", levels, "/record"))
-	if err != nil || len(record) > 4*levels {
+	if err != nil || len(record) > 4*int(levels) {
 		t.Errorf("got a record of %d bytes and %v, want at most 4 for each level", len(record), err)
 	}
 }

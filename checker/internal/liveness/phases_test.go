@@ -10,6 +10,7 @@ import (
 	"mc/internal/machine"
 	"mc/internal/machine/memory"
 	"mc/internal/test/machinetest"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/spec"
 )
@@ -83,7 +84,7 @@ func (c *countdown) Err() error { c.asked.Add(1); return nil }
 // TestEachPhaseLooksAtItsContext checks that each phase of checking a property calls
 // ctx.Err often enough. It counts the calls for a cycle of states.
 func TestEachPhaseLooksAtItsContext(t *testing.T) {
-	const n = 10000
+	n := testenv.Size[uint16](1000, 10000)
 	g, p := explored(t, ringOf(t, n, model.AlwaysEventually("Never", func(s *ring) bool { return s.At == n })))
 	conditions, effort := p.newConditionSet(g.m.Conditions()), g.Effort
 	components := func() found { return g.fairComponents(t.Context(), p, conditions) }
@@ -102,8 +103,8 @@ func TestEachPhaseLooksAtItsContext(t *testing.T) {
 	} {
 		ctx := &countdown{Context: context.Background()}
 		phase.do(ctx)
-		if asked := ctx.asked.Load(); asked < phase.visits*n {
-			t.Errorf("%s: looked %d times at the context, want at least %d", phase.name, asked, phase.visits*n)
+		if asked := ctx.asked.Load(); asked < phase.visits*int64(n) {
+			t.Errorf("%s: looked %d times at the context, want at least %d", phase.name, asked, phase.visits*int64(n))
 		}
 	}
 }

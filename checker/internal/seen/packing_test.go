@@ -12,7 +12,7 @@ import (
 // TestPacking packs random states with more and more varying bits. Unpacking must return the
 // same states, also after an extension.
 func TestPacking(t *testing.T) {
-	seeds := testenv.Size[uint64](200, 2000)
+	seeds := testenv.Size[uint64](60, 2000)
 	extended, planned := 0, 0
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 0))

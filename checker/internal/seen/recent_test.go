@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"mc/internal/test/testenv"
 )
 
 func TestRecentDropsOnlyKnownStates(t *testing.T) {
@@ -13,7 +15,7 @@ func TestRecentDropsOnlyKnownStates(t *testing.T) {
 		var recent recent
 		recent.reset(&packing{used: make([]uint64, stride)})
 		dropped := 0
-		for range 1 + 4000/stride {
+		for range 1 + testenv.Size(1500, 4000)/stride {
 			var batch []uint64
 			for range 64 * stride {
 				batch = append(batch, random.Uint64N(8)<<random.IntN(61))

@@ -171,7 +171,7 @@ func needsEachStep(t *testing.T, name string, m *machine.Machine, r result.Resul
 }
 
 func TestWalksAgreeOnRandomMachines(t *testing.T) {
-	seeds := testenv.Size(50, 600)
+	seeds := testenv.Size(20, 600)
 	longer, found := 0, 0
 	for seed := range uint64(seeds) {
 		name := fmt.Sprint("seed ", seed)

@@ -3,6 +3,7 @@ package simulation
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mc/checker/internal/engine"
@@ -10,7 +11,9 @@ import (
 	"mc/internal/test/machinetest"
 )
 
-func TestWatchdogOfWalks(t *testing.T) {
+func TestWatchdogOfWalks(t *testing.T) { synctest.Test(t, testWatchdogOfWalks) }
+
+func testWatchdogOfWalks(t *testing.T) {
 	m := machinetest.Spins(t, "guard")
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), m, Options{Workers: workers, Seed: 1, Walks: 20_000, Depth: 40, StepTimeout: 40 * time.Millisecond})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mc/internal/describe/plain"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/story"
 )
@@ -117,7 +118,7 @@ func null(response any) string {
 // TestMemory checks that a search of too many states ends.
 func TestMemory(t *testing.T) {
 	defer func(was int64) { maxMemory = was }(maxMemory)
-	maxMemory = 32 << 20
+	maxMemory = testenv.Size[int64](8, 32) << 20
 	grows := counting("grows", func(s *model.Spec[counter]) {
 		s.Actions = []model.Action[counter]{
 			model.Act("Next", func(*counter) bool { return true }, func(s *counter) { s.N++ }).Doc("wraps around"),

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mc/internal/test/testenv"
 )
 
 func TestEscape(t *testing.T) {
@@ -63,7 +65,7 @@ func TestWrap(t *testing.T) {
 
 // TestWrapLong checks that wrapping takes linear time.
 func TestWrapLong(t *testing.T) {
-	text := strings.Repeat("x", 1<<20)
+	text := strings.Repeat("x", testenv.Size(1<<16, 1<<20))
 	if got := len(Wrap(text, 64)); got != len(text)/64 {
 		t.Errorf("got %d lines, want %d", got, len(text)/64)
 	}

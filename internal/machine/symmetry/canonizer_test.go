@@ -126,7 +126,7 @@ func randomCrowd(r *rand.Rand, n int) (s crowd) {
 // representative, which is one of them. So two states have the same representative if
 // and only if they are renamings of each other.
 func TestRepresentatives(t *testing.T) {
-	seeds := testenv.Size[uint64](30, 600)
+	seeds := testenv.Size[uint64](10, 600)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 5))
 		n := 2 + r.IntN(5)
