@@ -26,7 +26,7 @@ func TestCommand(t *testing.T) {
 	if testenv.Short() {
 		for _, e := range spec.All {
 			for i, claim := range e.Claims {
-				if i%20 == 0 || slices.ContainsFunc(claim.Verdicts, func(v story.Verdicts) bool { return len(v.Scenarios) == 0 }) {
+				if i%40 == 0 || slices.ContainsFunc(claim.Verdicts, func(v story.Verdicts) bool { return len(v.Scenarios) == 0 }) {
 					r.ids = append(r.ids, claim.ID)
 				}
 			}

@@ -92,7 +92,7 @@ func TestSettingsInVariables(t *testing.T) {
 		run("deep", c.code, c.want, assigning("a", deep, new(uint32)))
 		if c.stickyFail {
 			run("sticky", 14, stickyError, sticky(shallow))
-			run("sticky, middle", 14, stickyError, sticky(middle))
+			run("sticky, middle", 14, stickyError, sticky(testenv.Size[uint32](middle/5, middle)))
 		} else {
 			run("sticky", c.code, c.want, sticky(deep))
 		}

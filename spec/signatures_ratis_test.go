@@ -36,7 +36,7 @@ func TestLogsOfRatisReleases(t *testing.T) {
 // must not become wrong.
 func TestLogsWithoutAServer(t *testing.T) {
 	t.Parallel()
-	for _, dir := range testenv.Sample(6, releasedSets(t)) {
+	for _, dir := range testenv.Sample(7, releasedSets(t)) {
 		bug, stuck := wanted(t, dir)
 		files, _ := filepath.Glob(dir + "/*.gz")
 		for i, missing := range files {

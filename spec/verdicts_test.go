@@ -38,7 +38,10 @@ func TestVerdicts(t *testing.T) {
 		}
 		for _, scenario := range catalog.DefaultScenarios(e) {
 			m := machinetest.New(t, e, model.Selection{Scenario: scenario, Fix: []string{"on"}})
-			o := checker.Options{Properties: catalog.DefaultProperties(e, m), NoCoverage: testenv.Short(), Traces: !testenv.Short()}
+			o := checker.Options{Properties: catalog.DefaultProperties(e, m), Traces: true}
+			if testenv.Short() {
+				o.Workers, o.NoCoverage, o.Traces = 1, true, false
+			}
 			command := "mc check " + e.Name + " --scenario " + scenario + " --fix on"
 			lines := verdictLines(t, checkertest.Check(t, m, o))
 			all.WriteString(command + "\n" + lines + "\n")
