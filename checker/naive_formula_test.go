@@ -465,3 +465,52 @@ func TestFormulaExceedsMemory(t *testing.T) {
 		t.Errorf("got %s, %v, want the memory limit", r.Results[0].Verdict, r.Stopped)
 	}
 }
+
+// TestCancelWhileEvaluating ends a search in each call of a predicate. Those that were not evaluated must not count as false.
+func TestCancelWhileEvaluating(t *testing.T) {
+	var called func()
+	m := machineOf(t, model.Define("cancel", "", func(*model.Config) *model.Spec[random] {
+		always := model.Now(func(*random) bool {
+			if called != nil {
+				called()
+			}
+			return true
+		}).Always()
+		return &model.Spec[random]{
+			Init:       []random{{N: 0}, {N: 1}, {N: 2}},
+			Actions:    []model.Action[random]{model.Do("Next", func(s *random) { s.N = (s.N + 1) % 3 })},
+			Properties: []model.Property[random]{model.Temporal("F", always)},
+		}
+	}), model.Selection{})
+	for calls := range 20 {
+		ctx, cancel := context.WithCancel(t.Context())
+		called = func() {
+			if calls--; calls < 0 {
+				cancel()
+			}
+		}
+		if res := mustCheck(ctx, m, Options{Workers: 1, Traces: true}).Results[0]; res.Verdict == result.Violated {
+			t.Errorf("got a violation in %d steps", res.Steps)
+		}
+		cancel()
+	}
+}
+
+// TestRefutationWithView has a fair step that the view hides. A finite counterexample does not need it.
+func TestRefutationWithView(t *testing.T) {
+	m := machineOf(t, model.Define("hidden", "", func(*model.Config) *model.Spec[random] {
+		const clock = 2
+		return &model.Spec[random]{
+			Init: []random{{}},
+			Actions: []model.Action[random]{
+				model.Do("Set", func(s *random) { s.N |= 1 }),
+				model.Do("Tick", func(s *random) { s.N ^= clock }).Fair(model.Weak),
+			},
+			View:       func(s *random) { s.N &^= clock },
+			Properties: []model.Property[random]{model.Temporal("F", model.Now(func(s *random) bool { return s.N&1 == 0 }).Always())},
+		}
+	}), model.Selection{})
+	if res := mustCheck(t.Context(), m, Options{}).Results[0]; res.Verdict != result.Violated || res.Steps != 1 {
+		t.Errorf("got %s in %d steps, want a violation in 1", res.Verdict, res.Steps)
+	}
+}

@@ -107,7 +107,8 @@ func (l *lassoSearch) shortenPrefix(ctx context.Context, best *lasso) *lasso {
 // refutation returns a shortest behaviour after which the property is violated whatever follows. It needs no loop,
 // since each behaviour can continue so that it is fair. The product must be lost.
 func (p *Property) refutation() *machine.Behaviour {
-	return p.newLassoSearch(nil, nil).prefixOf(&lasso{key: p.product.arrivals() - 1})
+	last := p.product.arrivals() - 1
+	return p.newLassoSearch(nil, nil).prefixOf(&lasso{key: last, prefix: p.product.stepsTo(last)})
 }
 
 // prefixOf converts a lasso that has only a prefix to a finite behaviour.

@@ -41,6 +41,9 @@ var ErrLeaves = machine.BoundError("nothing to check: every fair behaviour that 
 func (g *Graph) Check(ctx context.Context, p *Property, exhausted bool) (r result.Result, short bool, err error) {
 	property := &g.m.Properties[p.index]
 	r = result.New(property, result.Incomplete)
+	if ctx.Err() != nil { // then values of predicates may be missing
+		return r, false, Unchecked(context.Cause(ctx))
+	}
 	p.memory = &account{budget: &g.Budget}
 	defer p.closeNodes()
 	// The checks record what they know in r, so that running out of memory loses nothing.
