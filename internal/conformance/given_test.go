@@ -353,6 +353,15 @@ func TestGivenRunKinds(t *testing.T) {
 	}), model.Selection{})
 	parameter := m.Actions[2].Params[0].Name
 	take := `{"action":"Take","args":{"` + parameter + `":"{Kind: 1, From: 0, To: 1}"}}` + "\n"
+	for net, matches := range map[string]bool{
+		"{{Kind: 1, To: 1}}": true, "{{Kind: 1, From: 0, To: 1}}": true,
+		"{{Kind: 1}}": false, "{{Kind: 1, To: 11}}": false, "{{Kind: 1, To: 1}, {Kind: 1, To: 1}}": false, "{{Kind: 1, To: 1}": false,
+	} {
+		search, err := CheckRun(m, nil, nil, File{"f", strings.NewReader(`{"action":"Jump","state":{"Net":"` + net + `"}}`)})
+		if err != nil || search.Passed() != matches {
+			t.Errorf("%s: got %+v, %v; want a match: %v", net, search, err, matches)
+		}
+	}
 	typo := File{"f", strings.NewReader(strings.Replace(take, "From", "Form", 1))}
 	if _, err := CheckRun(m, nil, nil, typo); !strings.HasPrefix(fmt.Sprint(err), "f:1: no such field of message: Form") {
 		t.Errorf("got %v, want an unknown field", err)

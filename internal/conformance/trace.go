@@ -387,11 +387,17 @@ func (r *fieldValues) Differences(state []byte) (all []describe.Difference) {
 	for _, f := range r.values {
 		want := r.m.FieldText(f.at, state)
 		// FieldLists accepts a model.Seq that the program has recorded in the form of a Go slice: "[a b]".
-		if want != f.text && !r.m.FieldLists(f.at, state, f.text) {
+		if want != f.text && !r.m.FieldLists(f.at, state, f.text) && !r.hasShortMessages(f, state) {
 			all = append(all, describe.Difference{Name: r.fields[f.at], Want: want, Got: f.text})
 		}
 	}
 	return all
+}
+
+// hasShortMessages reports whether f is a collection in state, written without fields that are zero.
+func (r *fieldValues) hasShortMessages(f fieldValue, state []byte) bool {
+	field := &r.m.Fields[f.at]
+	return field.Collection() != machine.NoCollection && machine.PrintsAs(field.Value(r.m.Clone(state)).Interface(), f.text)
 }
 
 // abbreviated returns the first texts of a list for a message.

@@ -23,8 +23,8 @@ const (
 // collection. Its kind is its type, together with its first field if the name of that ends in Kind or Type.
 //
 // A field is unused if it is zero in all messages of the kind, in t and in a sample of the states around it. The trace
-// alone would not do: all its votes may come from server 0. If taking the sample fails, or ctx ends first, t stays as it
-// is.
+// alone would not do: all its votes may come from server 0. Even all requests in the sample may, so a field of a named
+// type is used if another field of that type is. If taking the sample fails, or ctx ends first, t stays as it is.
 func ShortenMessages(ctx context.Context, t *result.Trace) {
 	m, states := t.Machine, t.Behaviour.States[t.Skipped:]
 	if !slices.ContainsFunc(m.Fields, func(f machine.StateField) bool { return f.Collection() != machine.NoCollection }) {
@@ -82,7 +82,8 @@ func shortTexts(w *machine.Worker, states [][]byte) map[string]string {
 	used := map[fieldOfKind]bool{}
 	for message, fields := range sampled {
 		for i, f := range fields {
-			if i == 0 || !f.Zero {
+			isPeer := func(other machine.RecordField) bool { return other.Type == f.Type && !other.Zero }
+			if i == 0 || !f.Zero || f.Type.PkgPath() != "" && slices.ContainsFunc(fields, isPeer) {
 				used[kindField(message, fields, f.Name)] = true
 			}
 		}

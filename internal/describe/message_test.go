@@ -43,3 +43,30 @@ func TestShortenMessages(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// TestSenderThatIsAlwaysZero has a coordinator, server 0, that sends all requests.
+func TestSenderThatIsAlwaysZero(t *testing.T) {
+	type server uint8
+	type message struct {
+		Kind     uint8
+		From, To server
+		Term     uint8
+	}
+	type state struct {
+		Net model.Bag[message, [1]message]
+	}
+	m, err := model.Define("net", "", func(*model.Config) *model.Spec[state] {
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
+			model.Act("Ask", func(s *state) bool { return s.Net.Empty() }, func(s *state) { s.Net.Add(message{To: 1}) }),
+		}}
+	}).Machine(model.Selection{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, _ := m.Follow(m.Init[0], []machine.Instance{{Action: "Ask"}})
+	trace := describe.Trace(m, b)
+	describe.ShortenMessages(t.Context(), trace)
+	if got, want := trace.Steps[1].Fields[0].Value, "{{Kind: 0, From: 0, To: 1}}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

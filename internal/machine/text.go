@@ -49,6 +49,7 @@ func TextOf(v reflect.Value) string {
 // RecordField is a field of a record: of a struct that has no String method.
 type RecordField struct {
 	Name, Text string
+	Type       reflect.Type
 	Zero       bool
 }
 
@@ -63,22 +64,46 @@ func RecordFields(value any) []RecordField {
 	return appendFields(nil, t, "", Addressable(value))
 }
 
-// PrintsAs reports whether text is the [Text] of a value. For a record, it may leave out fields that are zero.
+// PrintsAs reports whether text is the [Text] of a value. For a record, also in a collection, it may leave out fields that
+// are zero.
 func PrintsAs(value any, text string) bool {
-	fields := RecordFields(value)
-	if fields == nil {
-		return Text(value) == text
+	rest, ok := cutValue(value, text)
+	return ok && rest == ""
+}
+
+// cutValue is like PrintsAs for the beginning of text, and returns the rest.
+func cutValue(value any, text string) (rest string, ok bool) {
+	full := Text(value)
+	if fields := RecordFields(value); fields != nil {
+		return cutRecord(fields, text)
 	}
-	rest, separator := text, "{"
-	for _, f := range fields {
-		after, has := strings.CutPrefix(rest, separator+f.String())
-		if has && (after == "}" || strings.HasPrefix(after, ", ")) {
-			rest, separator = after, ", "
-		} else if !f.Zero {
-			return false
+	for _, e := range Elements(Addressable(value)) {
+		var before string // a bracket or a comma
+		before, full, _ = strings.Cut(full, Text(e))
+		if text, ok = strings.CutPrefix(text, before); ok {
+			text, ok = cutValue(e, text)
+		}
+		if !ok {
+			return "", false
 		}
 	}
-	return rest == "}" && separator != "{" || text == "{}"
+	return strings.CutPrefix(text, full)
+}
+
+func cutRecord(fields []RecordField, text string) (rest string, ok bool) {
+	if rest, ok = strings.CutPrefix(text, "{"); !ok {
+		return "", false
+	}
+	separator := ""
+	for _, f := range fields {
+		after, has := strings.CutPrefix(rest, separator+f.String())
+		if has && (strings.HasPrefix(after, "}") || strings.HasPrefix(after, ", ")) {
+			rest, separator = after, ", "
+		} else if !f.Zero {
+			return "", false
+		}
+	}
+	return strings.CutPrefix(rest, "}")
 }
 
 // appendFields appends the fields of v, which is a struct of the type outer, or is embedded in one under
@@ -94,7 +119,7 @@ func appendFields(fields []RecordField, outer reflect.Type, path string, v refle
 			if promoted, ok := outer.FieldByName(name); !ok || len(promoted.Index) != strings.Count(path, ".")+1 {
 				name = path + name
 			}
-			fields = append(fields, RecordField{name, TextOf(field), field.IsZero()})
+			fields = append(fields, RecordField{name, TextOf(field), f.Type, field.IsZero()})
 		}
 	}
 	return fields
