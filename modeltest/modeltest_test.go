@@ -94,20 +94,6 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-func TestClaimsMustName(t *testing.T) {
-	e := entry(func(*model.Spec[state]) {}).With(story.About{Claims: []story.Claim{{
-		ID:       "1",
-		Verdicts: []story.Verdicts{{Holds: []string{"Small"}}, {Holds: []string{"Tall"}}, {Scenarios: []string{"big"}, Holds: []string{"Small"}}},
-	}}})
-	text := reported(t, func(t testing.TB) { Run(t, e) }).text
-	got := text.String()
-	for _, want := range []string{"claim 1: no property Tall", "no such scenario: big"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("got %q, want it to contain %q", got, want)
-		}
-	}
-}
-
 // TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
 func TestNameSelectsParts(t *testing.T) {
 	for _, fair := range []bool{false, true} {

@@ -16,8 +16,6 @@ type provingTrace struct {
 	*result.Trace
 	result *result.Result   // nil for a spec error
 	also   []*result.Result // results of other properties with the same trace
-	// earlier has the counterexamples that are beginnings of the trace, if that is a given run.
-	earlier []provingTrace
 }
 
 // alsoText names the other properties that the trace violates or reaches, or returns "".
@@ -107,32 +105,10 @@ func (o Options) selects(r *result.Result) bool {
 	}
 }
 
-// chooseGiven returns a given run as a whole: as a counterexample if it ends with a violation. The counterexamples that end
-// in the steps that it skips follow it.
-func chooseGiven(run *result.Trace, counterexamples []provingTrace) []provingTrace {
-	whole := provingTrace{Trace: run}
-	var earlier, skipped []provingTrace
-	for _, b := range counterexamples {
-		switch {
-		case sameSteps(b.Trace, run):
-			whole = b
-		case b.Length() < run.Skipped:
-			skipped = append(skipped, b)
-		default:
-			earlier = append(earlier, b)
-		}
-	}
-	whole.earlier = earlier
-	return append([]provingTrace{whole}, skipped...)
-}
-
 // choose returns the traces to print, and the number of those that it leaves out. Unless o asks for all, it takes the
 // best one of each slot.
 func (s specResults) choose(o Options) (chosen []provingTrace, others int) {
 	candidates := provingTraces(s.searches, o.selects)
-	if given := s.searches[0].Given; given != nil && given.Trace != nil {
-		return chooseGiven(given.Trace, candidates), 0
-	}
 	if o.All {
 		return candidates, 0
 	}

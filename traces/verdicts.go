@@ -32,9 +32,7 @@ func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 
 func writeSearch(m *markup, heading string, search *result.Search) {
 	m.linef("%s", plain.Escape(heading))
-	if search.Given == nil {
-		m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
-	}
+	m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
 	if reason := endReason(search); reason != "" {
 		m.linef("  incomplete: %s", plain.Escape(reason))
 	}
@@ -91,7 +89,7 @@ func vacuousText(r *result.Result) string {
 
 func verdictMark(v result.Verdict) span {
 	switch v {
-	case result.Holds, result.Reachable, result.NotViolated:
+	case result.Holds, result.Reachable:
 		return markSpan(markGood)
 	case result.Violated, result.Unreachable:
 		return markSpan(markBad)

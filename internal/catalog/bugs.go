@@ -155,23 +155,6 @@ func DefaultProperties(e *model.Entry, m *machine.Machine) []int {
 	return m.Requested(properties)
 }
 
-// BugClaims returns two claims for each known bug: it is found, and its own fix alone closes it. A bug without a fix
-// has only the first.
-func BugClaims(e *model.Entry) (claims []story.Claim) {
-	for _, b := range e.Bugs {
-		add := func(id, text string, c story.Verdicts) {
-			claims = append(claims, story.Claim{ID: id, Text: text, Source: b.Source, Verdicts: []story.Verdicts{c}})
-		}
-		first := b.Properties[:min(1, len(b.Properties))]
-		add(b.ID, "found: "+b.Title, story.Verdicts{Scenarios: ScenariosOf(b)[:1], Fix: b.After, Violated: first})
-		if fixes := union(b.After, b.Fix); len(b.Fix) > 0 {
-			closed := story.Verdicts{Scenarios: b.Scenarios, Fix: fixes, Holds: b.Properties}
-			add(b.ID+"-fix", "closed by --fix "+strings.Join(fixes, ","), closed)
-		}
-	}
-	return claims
-}
-
 // ScenariosOf returns the scenarios of a bug. The empty name stands for the defaults of the settings.
 func ScenariosOf(b story.Bug) []string {
 	if len(b.Scenarios) == 0 {

@@ -140,19 +140,6 @@ func (m *Machine) setRefinementPredicate(p *Property) {
 	}
 }
 
-// WithStepsOfRefinements returns a copy of m in which each refinement is a step invariant, even if it does not allow
-// some initial state.
-func (m *Machine) WithStepsOfRefinements() *Machine {
-	n := *m
-	n.Properties = slices.Clone(m.Properties)
-	for i := range n.Properties {
-		if p := &n.Properties[i]; p.Refines != nil && p.Kind == Invariant {
-			p.Kind, p.Step, p.P, p.Violated = StepInvariant, p.Refines.allowsStep, nil, notAbstractStep
-		}
-	}
-	return &n
-}
-
 const notAbstractStep = "the last step is not a step of the abstract spec"
 
 // Map returns the abstract state for a state of m. It panics if the spec's mapping does.

@@ -74,7 +74,7 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 		}
 		spoil(spec{s, c})
 		return s
-	}).With(story.About{Claims: []story.Claim{{ID: "1", Text: "", Verdicts: []story.Verdicts{{Fix: []string{"on"}, Holds: []string{"OneByOne"}}}}}})
+	})
 	timeout := time.Minute // never reached, even on a busy machine
 	if strings.Contains(t.Name(), "does_not_end") {
 		timeout = 50 * time.Millisecond
@@ -207,15 +207,6 @@ var specErrors = []struct {
 					s.N = 3
 				}
 			}))
-	}},
-	{"fix without a claim", "fix other is not part of any claim", func(s spec, bad bool, l *line) {
-		read := s.c.Alternative
-		if !bad {
-			read = s.c.Fix // "on", which a claim uses, includes all parts of the fix
-		}
-		if l.here() && read("other", "") {
-			s.Init[0].N = 1
-		}
 	}},
 	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
