@@ -1,7 +1,6 @@
 package describe
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -11,36 +10,18 @@ import (
 	"mc/model/result"
 )
 
-// Why explains why the last step of b violates a refinement: it describes the nearest abstract steps. It returns nil
-// for other properties. It applies abstract effects whose guards are false, and those may not return.
-func Why(w *machine.Worker, property int, b *machine.Behaviour) (reasons []string) {
-	m, p := w.Machine, &w.Machine.Properties[property]
+// Why explains why the last step of b violates a refinement: it describes the abstract step that is most like it. It
+// returns "" for other properties. It calls only what the check of that step has called.
+func Why(m *machine.Machine, property int, b *machine.Behaviour) string {
+	p := &m.Properties[property]
 	if p.Refines == nil || p.Kind != machine.StepInvariant || b.Steps() == 0 {
-		return nil
+		return ""
 	}
-	before, last := b.States[b.Steps()-1], b.States[b.Steps()]
-	_ = w.Protect(machine.CallProperty, property, last, func() { // after a panic, reasons stays nil
-		reasons = nearestSteps(p.Refines.Abstract, p.Refines.Map(m, before), p.Refines.Map(m, last))
-	})
-	return reasons
-}
-
-// nearestSteps describes the steps of an abstract machine that are most like a change between two of
-// its states: one that only its guard prevents, and an enabled one. It returns nil if the machine fails.
-func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
-	steps, fault := abstract.NewEvaluator(nil).Steps(from)
-	if fault != nil {
-		return nil
-	}
-	// Look for a step whose effect makes exactly this change. Its guard must be false, or the refinement would hold.
-	for l := range machine.Label(abstract.Instances) {
-		if !abstract.Actions[abstract.ActionOf(l)].Excluded && bytes.Equal(abstract.ApplyEffect(from, l), to) {
-			texts = append(texts, fmt.Sprintf("the abstract step %s would do this, but its guard is false", abstract.Instance(from, l)))
-			break
-		}
-	}
+	abstract := p.Refines.Abstract
+	from, to := p.Refines.Map(m, b.States[b.Steps()-1]), p.Refines.Map(m, b.States[b.Steps()])
+	steps, _ := abstract.NewEvaluator(nil).Steps(from) // the search has reported a fault here
 	before, after := Fields(abstract, from), Fields(abstract, to)
-	nearest, least := "", math.MaxInt
+	nearest, least := "the abstract spec has no step here", math.MaxInt
 	for i, l := range steps.Labels {
 		clauses, distance := compareEffects(before, after, Fields(abstract, steps.State(i)))
 		if distance < least {
@@ -48,13 +29,7 @@ func nearestSteps(abstract *machine.Machine, from, to []byte) (texts []string) {
 			nearest, least = fmt.Sprintf("the nearest abstract step is %s: it would %s", abstract.Instance(from, l), would), distance
 		}
 	}
-	if nearest != "" {
-		texts = append(texts, nearest)
-	}
-	if texts == nil {
-		return []string{"the abstract spec has no step here"}
-	}
-	return texts
+	return nearest
 }
 
 // compareEffects describes how a step from before to other differs from the step from before to after. It returns a

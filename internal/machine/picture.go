@@ -5,7 +5,6 @@ package machine
 type Row struct {
 	Label string `json:"label"`
 	Boxes []Box  `json:"boxes"`
-	Phase bool   `json:"-"` // states that agree in these rows are in the same phase
 }
 
 // Box is a part of a Row.

@@ -414,13 +414,3 @@ func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (faul
 func (w *Worker) ReportProgress() {
 	w.call.turn += 2 // stays odd, which means that a call is running
 }
-
-// ApplyEffect returns the state after the effect of an instance, even if its guard is false. It
-// returns nil if the effect panics.
-func (m *Machine) ApplyEffect(state []byte, by Label) []byte {
-	defer func() { _ = recover() }()
-	action, at := m.Locate(by)
-	t := m.Scratch(state)
-	m.Actions[action].Apply(t, at)
-	return m.stateAt(t)
-}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/checker"
 	"mc/model"
 )
 
@@ -15,7 +16,7 @@ func TestActionThatOnlyReads(t *testing.T) {
 			Actions:    []model.Action[cache]{model.Do("Flip", func(s *cache) { s.Full = !s.Full }), model.Do("Get", func(*cache) {})},
 			Properties: []model.Property[cache]{model.Reachable("Full", func(s *cache) bool { return s.Full })},
 		}
-	}), Options{})
+	}), checker.Options{})
 	if len(r.Diagnostics) != 1 || !r.Diagnostics[0].Hint || !strings.HasPrefix(r.Diagnostics[0].Text, "action Get changes no state") {
 		t.Errorf("got %+v, want a hint that Get changes no state", r.Diagnostics)
 	}

@@ -5,11 +5,11 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"mc/checker"
 	"mc/internal/test/testenv"
 	"mc/internal/vet"
 	"mc/model"
@@ -79,7 +79,7 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 	if strings.Contains(t.Name(), "does_not_end") {
 		timeout = 50 * time.Millisecond
 	}
-	r := vet.Spec(t.Context(), e, vet.Options{StepTimeout: timeout, Settings: true})
+	r := vet.Spec(t.Context(), e, checker.Options{StepTimeout: timeout})
 	if len(r.Incomplete) > 0 && len(r.Diagnostics) == 0 {
 		t.Errorf("incomplete: %v", r.Incomplete)
 	}
@@ -88,7 +88,6 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 
 // Variables outside the state, and a guard, for specErrors.
 var (
-	calls   = 0
 	cities  = map[string]int{"Ulm": 1, "Bonn": 2, "Kiel": 3}
 	started = time.Now()
 	up      = func(s *S) bool { return s.N < 2 }
@@ -146,20 +145,10 @@ var specErrors = []struct {
 	{"chance in a guard", "Rise: not deterministic", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rise", func(s *S) bool { return up(s) && (!bad || rand.IntN(2) == 0) }, func(s *S) { s.N = 2 }))
 	}},
-	{"a global that changes once", "Rise: not deterministic", func(s spec, bad bool, l *line) {
-		calls = 0
-		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
-			s.N = 2
-			calls++
-			if bad && calls > 200 {
-				s.N = 3
-			}
-		}))
-	}},
 	{"chance in a property", "property Maybe: not deterministic", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Always("Maybe", func(*S) bool { return !bad || rand.IntN(2) == 0 }))
 	}},
-	{"renaming that does not commute", "action Enter: members of a symmetric set are not interchangeable", func(s spec, bad bool, l *line) {
+	{"renaming that does not commute", "members of a symmetric set are not interchangeable", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act1("Enter", clients, func(s *S, c Client) bool {
 			return s.N == 0 && (!bad || c > 0)
 		}, func(s *S, c Client) { s.In.Add(c); s.N = 3 }))
@@ -177,37 +166,6 @@ var specErrors = []struct {
 			}
 		}))
 	}},
-	{"setting that changes nothing", "setting colour has no effect: the values red, green, blue give the same states and verdicts",
-		func(s spec, bad bool, l *line) {
-			if colour := l.here() && model.Choice(s.c, "colour", "red", "", "red", "green", "blue") == "blue"; colour && !bad {
-				s.Init[0].N = 1
-			}
-		}},
-	{"setting that changes something only with another one", "setting colour has no effect: the values red, blue", func(s spec, bad bool, l *line) {
-		paint := s.c.Bool("paint", false, "")
-		blue := l.here() && model.Choice(s.c, "colour", "red", "", "red", "blue") == "blue"
-		switch {
-		case paint && blue && !bad:
-			s.Init[0].N = 2
-		case paint:
-			s.Init[0].N = 1
-		}
-	}},
-	{"number that changes nothing", "setting most has no effect: the values 5, 0, 1, 4, 6, 9 give the same states and verdicts",
-		func(s spec, bad bool, l *line) {
-			if l.here() && s.c.Int("most", 5, 0, 9, "") == 9 && !bad {
-				s.Init[0].N = 1
-			}
-		}},
-	{"parameter that changes nothing", "action Enter: parameter how has no effect", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act1("Enter", model.Values("how", "fast", "slow"),
-			func(s *S, _ string) bool { return s.N == 0 }, func(s *S, how string) {
-				s.N = 2
-				if how == "slow" && !bad {
-					s.N = 3
-				}
-			}))
-	}},
 	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
 	}},
@@ -217,7 +175,7 @@ var specErrors = []struct {
 	{"leads-to that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.LeadsTo("Ten", func(s *S) bool { return s.N == 10 || !bad }, func(s *S) bool { return true }))
 	}},
-	{"String that panics", "field N: its String method panics", func(s spec, bad bool, _ *line) {
+	{"String that panics", "field N: a String method panics", func(s spec, bad bool, _ *line) {
 		s.act(model.Act("Rise", up, func(s *S) {
 			s.N = 3
 			if bad {
@@ -225,7 +183,7 @@ var specErrors = []struct {
 			}
 		}))
 	}},
-	{"String of a parameter that panics", "action Enter: parameter number: its String method panics", func(s spec, bad bool, l *line) {
+	{"String of a parameter that panics", "action Enter: a String method panics", func(s spec, bad bool, l *line) {
 		values := []Number{1, 3}
 		if bad {
 			values[1] = 9
@@ -272,7 +230,7 @@ var specErrors = []struct {
 // TestSpecErrors checks that each error is reported with its line, and nothing else, and that there is no diagnostic
 // without the error. The line is the one that calls l.here.
 func TestSpecErrors(t *testing.T) {
-	calls, started = 0, time.Now()
+	started = time.Now()
 	for _, c := range specErrors {
 		t.Run(c.name, func(t *testing.T) {
 			var l line
@@ -312,35 +270,6 @@ func TestUnbuilt(t *testing.T) {
 	})
 	if len(found) != 1 || !strings.Contains(found[0].Text, "no plan") {
 		t.Errorf("got %v", found)
-	}
-}
-
-// TestLargeScenarios checks that vet asks for a smaller scenario to try a setting, unless another
-// setting can make the state space small.
-func TestLargeScenarios(t *testing.T) {
-	if testenv.Short() {
-		t.Skip("long")
-	}
-	type counter struct{ N uint16 }
-	counting := func(least int) *model.Entry {
-		return model.Define("counter", "", func(c *model.Config) *model.Spec[counter] {
-			n := uint16(c.Int("n", 50_000, least, 60_000, ""))
-			c.Bool("unused", false, "")
-			return &model.Spec[counter]{
-				Init:       []counter{{}},
-				Actions:    []model.Action[counter]{model.Act("Count", func(s *counter) bool { return s.N < n }, func(s *counter) { s.N++ })},
-				Properties: []model.Property[counter]{model.Reachable("One", func(s *counter) bool { return s.N == 1 })},
-			}
-		})
-	}
-	r := vet.Spec(t.Context(), counting(40_000), vet.Options{MaxStates: 100, Settings: true})
-	want := "setting unused was not tried: all scenarios are too large; add a smaller one"
-	if len(r.Diagnostics) > 0 || !slices.Contains(r.Incomplete, want) {
-		t.Errorf("got %v, %q, want %q", r.Diagnostics, r.Incomplete, want)
-	}
-	r = vet.Spec(t.Context(), counting(1), vet.Options{MaxStates: 100, Settings: true})
-	if len(r.Diagnostics) != 1 || !strings.HasPrefix(r.Diagnostics[0].Text, "setting unused has no effect") {
-		t.Errorf("got %v, %q, want a finding", r.Diagnostics, r.Incomplete)
 	}
 }
 

@@ -3,6 +3,7 @@ package vet
 import (
 	"testing"
 
+	"mc/checker"
 	"mc/model"
 )
 
@@ -17,7 +18,7 @@ func TestBound(t *testing.T) {
 			Within:     func(s *log) bool { return s.Log.Len() <= 2 },
 		}
 	})
-	if seen := Spec(t.Context(), e, Options{}); len(seen.Diagnostics) > 0 {
+	if seen := Spec(t.Context(), e, checker.Options{}); len(seen.Diagnostics) > 0 {
 		t.Errorf("got %+v", seen)
 	}
 }

@@ -3,44 +3,35 @@ package explain
 
 import (
 	"context"
-	"time"
 
 	"mc/internal/describe"
 	"mc/internal/machine"
-	"mc/internal/machine/supervise"
 	"mc/model/result"
 )
-
-// grace is the time that explanations get after the context has ended.
-const grace = 100 * time.Millisecond
 
 // lateSteps is the most steps of a trace that is made after the context has ended.
 const lateSteps = 2000
 
 // AddTraces turns the behaviours of a search into text, so that package traces can print them. It renders only the last
 // mostSteps steps of each, or all if that is 0. A step takes about 2 KB.
-//
-// The explanation of a violated refinement is left out if it is not ready shortly after ctx has ended.
 func AddTraces(ctx context.Context, r *result.Search, mostSteps int) {
 	// The user is waiting for an interrupted search to end.
 	if ctx.Err() != nil && (mostSteps == 0 || mostSteps > lateSteps) {
 		mostSteps = lateSteps
 	}
-	ctx, release := supervise.Prolong(ctx, grace)
-	defer release()
 	if r.Fault != nil {
-		r.FaultTrace = newTrace(ctx, r, r.Fault, mostSteps)
+		r.FaultTrace = newTrace(r, r.Fault, mostSteps)
 	}
 	for i := range r.Results {
 		if res := &r.Results[i]; res.Behaviour != nil {
-			addTrace(ctx, r, res, mostSteps)
+			addTrace(r, res, mostSteps)
 		}
 	}
 }
 
-func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSteps int) {
+func addTrace(r *result.Search, res *result.Result, mostSteps int) {
 	m, b := r.Machine, res.Behaviour
-	t := newTrace(ctx, r, b, mostSteps)
+	t := newTrace(r, b, mostSteps)
 	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
 	t.Verdict, t.Expected = res.Verdict, res.Expected
 	if res.Kind == machine.AlwaysPossible && (!r.Exhausted || r.Cut > 0 || r.Incomplete != "") {
@@ -52,21 +43,16 @@ func addTrace(ctx context.Context, r *result.Search, res *result.Result, mostSte
 	}
 	property := m.Property(res.Property)
 	t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
-	if m.Properties[property].Refines != nil {
-		t.Why = describe.Guarded(ctx, m, func(w *machine.Worker) []string { return describe.Why(w, property, b) })
-	}
+	t.Why = describe.Why(m, property, b)
 }
 
 // newTrace returns the steps of a behaviour of r as text.
-func newTrace(ctx context.Context, r *result.Search, b *machine.Behaviour, mostSteps int) *result.Trace {
+func newTrace(r *result.Search, b *machine.Behaviour, mostSteps int) *result.Trace {
 	m := r.Machine
 	if !r.SpecReturns() {
 		m = m.Concrete()
 	}
 	t := describe.TraceOfEnd(m, b, mostSteps)
-	if r.SpecReturns() {
-		describe.ShortenMessages(ctx, t)
-	}
 	t.Shortest = b.Loop == machine.NoLoop && r.Simulation == nil
 	return t
 }
@@ -75,11 +61,7 @@ func newTrace(ctx context.Context, r *result.Search, b *machine.Behaviour, mostS
 // reaches that witness, the trace is explained like one from [AddTraces]. The index is -1 for no property.
 func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, property int) *result.Trace {
 	if property < 0 || m.Verify(b, machine.Goal{Property: property}) != nil {
-		t := describe.Trace(m, b)
-		if b.Fault == nil {
-			describe.ShortenMessages(ctx, t)
-		}
-		return t
+		return describe.Trace(m, b)
 	}
 	p, search := &m.Properties[property], result.NewSearch(m, []int{property})
 	search.Results[0] = result.New(p, result.IfFound(p.Kind))

@@ -7,7 +7,6 @@
 package temporal
 
 import (
-	"fmt"
 	"unsafe"
 )
 
@@ -57,23 +56,6 @@ func (f *Formula) Always() *Formula { return &Formula{op: always, parts: []*Form
 
 // Eventually returns the formula that f is true from some state on. It is TLA+'s <>f.
 func (f *Formula) Eventually() *Formula { return &Formula{op: eventually, parts: []*Formula{f}} }
-
-// Shape returns a text that is equal for two formulas if they differ at most in the functions of their predicates.
-func (f *Formula) Shape() string {
-	numbers := map[*func(unsafe.Pointer) bool]int{} // in the order of their first occurrence
-	var shape func(f *Formula) string
-	shape = func(f *Formula) string {
-		if _, known := numbers[f.predicate]; !known {
-			numbers[f.predicate] = len(numbers)
-		}
-		text := fmt.Sprint("(", f.op, numbers[f.predicate])
-		for _, part := range f.parts {
-			text += shape(part)
-		}
-		return text + ")"
-	}
-	return shape(f)
-}
 
 // setDepth sets the depths of the predicates in f, which must share no part.
 func (f *Formula) setDepth(depth int) {

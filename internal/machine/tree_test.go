@@ -1,4 +1,4 @@
-package stategraph
+package machine_test
 
 import (
 	"math/rand/v2"
@@ -10,9 +10,9 @@ import (
 	"mc/model"
 )
 
-// TestReach compares Worker.Search on random machines with a search that takes one instance at a time and keeps its
+// TestSearch compares Worker.Search on random machines with a search that takes one instance at a time and keeps its
 // states in a list.
-func TestReach(t *testing.T) {
+func TestSearch(t *testing.T) {
 	all, cut := 0, 0
 	for n := range uint64(500) {
 		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(1, n))), model.Selection{})
