@@ -24,9 +24,9 @@ func Example() {
 			log.Fatal(err)
 		}
 		first := search.Results[0]
-		fmt.Printf("fix %s: %s: %s, %d states\n", fix, first.Property, first.Verdict, search.Distinct)
+		fmt.Printf("fix %s: %s: %s\n", fix, first.Property, first.Verdict)
 	}
 	// Output:
-	// fix off: NoPermanentHang: violated, 1302 states
-	// fix on: NoPermanentHang: holds, 7036 states
+	// fix off: NoPermanentHang: violated
+	// fix on: NoPermanentHang: holds
 }

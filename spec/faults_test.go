@@ -10,9 +10,9 @@ import (
 	"mc/model"
 )
 
-// TestFaultsAreSwept checks that each switch and bound that is off by default is on in a scenario that mc check
-// searches with all fixes. A setting that is no fault is listed here, with what it is instead.
-func TestFaultsAreSwept(t *testing.T) {
+// TestFaultsAreSearched checks that each switch and bound that is off by default is on in a scenario that mc check
+// or spectest.CheckComplete searches with all fixes. A setting that is no fault is listed here, with what it is instead.
+func TestFaultsAreSearched(t *testing.T) {
 	noFaults := map[string][]string{
 		"bcsid-map": {
 			"no-readd-writechunk", "no-witnessed-table", "snapshot-on-stop-always", // other code
@@ -51,7 +51,7 @@ func TestFaultsAreSwept(t *testing.T) {
 			}
 		}
 		if got, want := slices.Sorted(maps.Keys(off)), slices.Sorted(slices.Values(noFaults[e.Name])); !slices.Equal(got, want) {
-			t.Errorf("%s: got the settings %q, which no scenario of mc check turns on; want %q", e.Name, got, want)
+			t.Errorf("%s: got the settings %q, which none of these scenarios turns on; want %q", e.Name, got, want)
 		}
 	}
 }

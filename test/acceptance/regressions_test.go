@@ -12,11 +12,10 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// recipe has the commands that the README recommends for CI, the quickest first.
-var recipe = []string{"check --fix complete --strict", "check --fix on", "claims"}
-
-// TestRegressions puts bugs that Ozone and Ratis once had, and absurd fixes, into the specs, and checks that the recipe
-// fails with a matching counterexample. Each archive in testdata/regressions describes its bug, and has these files:
+// TestRegressions puts bugs that Ozone and Ratis once had, and absurd fixes, into the specs, and runs the README's recipe
+// for CI. The first command that fails must show the mechanism, since a maintainer sees no other.
+//
+// Each archive in testdata/regressions describes its bug, and has these files:
 //
 //	spec        the name of the spec
 //	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
@@ -39,15 +38,25 @@ func TestRegressions(t *testing.T) {
 			if _, err := output(repository, "go", "build", "-overlay", overlay, "-o", program, "./cmd/mc"); err != nil {
 				t.Fatal(err)
 			}
-			for _, command := range recipe {
-				cmd := exec.Command(program, append(strings.Fields(command), "-q", name)...)
-				out, _ := cmd.CombinedOutput()
-				t.Logf("mc %s %s\n%s", command, name, out)
-				if !cmd.ProcessState.Success() && matchesAll(want, strings.Join(strings.Fields(string(out)), " ")) {
-					return
+			for _, command := range [][]string{
+				{program, "check", name, "--fix", "on"},
+				{program, "check", name, "--fix", "complete"},
+				{"go", "test", "-overlay", overlay, "./spec/" + strings.ReplaceAll(name, "-", "")},
+			} {
+				cmd := exec.Command(command[0], command[1:]...)
+				cmd.Dir = repository
+				out, err := cmd.CombinedOutput()
+				if err == nil {
+					continue
 				}
+				t.Logf("%s: %v
+%s", strings.Join(command[1:], " "), err, out)
+				if !matchesAll(want, strings.Join(strings.Fields(string(out)), " ")) {
+					t.Errorf("the first command that fails does not match %q", want)
+				}
+				return
 			}
-			t.Errorf("no command has failed with %q", want)
+			t.Error("the recipe passes")
 		})
 	}
 }
