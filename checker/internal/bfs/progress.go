@@ -9,17 +9,17 @@ import (
 
 // watchProgress reports progress until stop is called.
 func (s *search) watchProgress() (stop func()) {
-	if s.options.Progress == nil {
+	if s.plan.Progress == nil {
 		return func() {}
 	}
-	done, tick := make(chan bool), time.Tick(cmp.Or(s.options.ProgressEvery, time.Second))
+	done, tick := make(chan bool), time.Tick(cmp.Or(s.plan.ProgressEvery, time.Second))
 	go func() {
 		for {
 			select {
 			case <-done:
 				return
 			case <-tick:
-				s.options.Progress(s.currentProgress())
+				s.plan.Progress(s.currentProgress())
 			}
 		}
 	}()

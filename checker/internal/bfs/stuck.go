@@ -22,7 +22,7 @@ func (s *search) checkSupervised(ctx context.Context) *result.Search {
 	stopProgress := s.watchProgress()
 	defer stopProgress()
 	var r *result.Search
-	fault := supervise.Run(s.m, callers, s.options.StepTimeout, func() { r = s.check(ctx) })
+	fault := supervise.Run(s.m, callers, s.plan.StepTimeout, func() { r = s.check(ctx) })
 	if fault == nil {
 		return r
 	}
@@ -63,7 +63,7 @@ const retraceStates = 1 << 20
 // searchTo runs a second search, which stops at the state of a call that did not return. It returns the fault with
 // its behaviour, or nil if it does not find the state.
 func (s *search) searchTo(fault *machine.Fault) *result.Search {
-	o, call := s.options, fault.Call
+	o, call := s.plan.Options, fault.Call
 	if call == nil || call.Kind == machine.CallView { // finding the state would repeat the call
 		return nil
 	}

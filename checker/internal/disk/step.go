@@ -23,7 +23,7 @@ const (
 // budget returns a number of sixteenths of the memory in words, for all workers together. The search takes a
 // quarter of the limit even if many initial states have spent it, or it would hardly advance.
 func (s *Search) budget(sixteenths int) int {
-	return int(max(s.o.MaxMemory/4, s.o.MaxMemory-s.o.OtherMemory) / memory.WordBytes / 16 * int64(sixteenths))
+	return int(max(s.plan.MaxMemory/4, s.plan.MaxMemory-s.plan.OtherMemory) / memory.WordBytes / 16 * int64(sixteenths))
 }
 
 const (
@@ -66,7 +66,7 @@ type stepResult struct {
 
 // newWorker returns a worker with its share of the memory. The caller must close it.
 func (s *Search) newWorker() *worker {
-	share := func(sixteenths int) int { return s.budget(sixteenths) / s.o.Workers }
+	share := func(sixteenths int) int { return s.budget(sixteenths) / s.plan.Workers }
 	sectionStates := max(1, min(maxSectionWords, share(outboxShare)/s.Partitions())/s.stateWords)
 	sectionWords := sectionStates * s.stateWords
 	// The table must hold at least two states.
@@ -127,7 +127,7 @@ func (w *worker) step(ctx context.Context, p *partition) (stepResult, error) {
 
 // supervised calls f, and returns a fault if f calls a function of the spec that does not return.
 func (w *worker) supervised(f func()) *machine.Fault {
-	fault := supervise.Run(w.s.plan.Machine, []*machine.Worker{w.expander.Evaluator.Worker}, w.s.o.StepTimeout, f)
+	fault := supervise.Run(w.s.plan.Machine, []*machine.Worker{w.expander.Evaluator.Worker}, w.s.plan.StepTimeout, f)
 	if fault != nil && fault.Kind == machine.Endless {
 		w.hangs = true
 	}

@@ -31,7 +31,7 @@ func BenchmarkSeenSet(b *testing.B) {
 	}{{"room-for-all", false, 200}, {"room-for-all-waiting", true, 200}, {"room-for-a-tenth-waiting", true, 10}} {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
-				exact, err := checker.Check(b.Context(), m, checker.Options{Workers: 1, NoCoverage: true})
+				exact, err := checker.Check(b.Context(), m, checker.Options{Workers: 1})
 				if err != nil {
 					b.Fatal(err)
 				}
