@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -30,8 +29,8 @@ var buildMC = sync.OnceValues(func() (string, error) {
 	return file, nil
 })
 
-// mc runs the program mc, and returns its output and exit code.
-func mc(t *testing.T, args ...string) (string, int) {
+// mc runs the program mc, and returns its output, whatever the exit code is.
+func mc(t *testing.T, args ...string) string {
 	t.Helper()
 	file, err := buildMC()
 	must(t, err)
@@ -40,7 +39,7 @@ func mc(t *testing.T, args ...string) (string, int) {
 	if cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
-	return string(out), cmd.ProcessState.ExitCode()
+	return string(out)
 }
 
 // counterexample returns the steps that mc check prints now for a property, as modeltest.Replay takes them. For
@@ -59,7 +58,7 @@ func counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 	}
 	t.Log("mc", strings.Join(args, " "))
 	file := filepath.Join(t.TempDir(), "result.json")
-	out, _ := mc(t, append(args, "--out", "json="+file)...)
+	out := mc(t, append(args, "-o", "json="+file)...)
 	var d traces.Document
 	data, err := os.ReadFile(file)
 	if err == nil {
@@ -76,65 +75,4 @@ func counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 		steps = append(steps, step.String())
 	}
 	return steps, r.Trace.Loop
-}
-
-// An answer is how mc logs begins its sentence about a bug.
-type answer string
-
-const (
-	hit        answer = "Hit by"
-	notHit     answer = "Not hit by"
-	cannotTell answer = "Cannot tell about"
-)
-
-// answers has the answer for each bug, by the name that mc logs prints.
-type answers map[string]answer
-
-// checkLogs passes the files that match some patterns to mc logs. It fails the test unless the worst answer
-// about each bug in want is the given one, no other bug is a hit, and the exit code says whether there is a hit.
-func checkLogs(t *testing.T, want answers, patterns ...string) {
-	t.Helper()
-	args := []string{"logs"}
-	for _, pattern := range patterns {
-		files, err := filepath.Glob(pattern)
-		if len(files) == 0 {
-			t.Fatalf("no log file matches %s (%v)", pattern, err)
-		}
-		args = append(args, files...)
-	}
-	out, code := mc(t, args...)
-	got := parseAnswers(out)
-	var problems []string
-	for _, bug := range slices.Sorted(maps.Keys(want)) {
-		if got[bug] != want[bug] {
-			problems = append(problems, fmt.Sprintf("%s: got %q, want %q", bug, got[bug], want[bug]))
-		}
-	}
-	for _, bug := range slices.Sorted(maps.Keys(got)) {
-		if got[bug] == hit && want[bug] == "" {
-			problems = append(problems, bug+": got a hit, want none")
-		}
-	}
-	const exitHit, exitCannotTell = 12, 20
-	codes := []int{0, exitCannotTell}
-	if slices.Contains(slices.Collect(maps.Values(want)), hit) {
-		codes = []int{exitHit}
-	}
-	if !slices.Contains(codes, code) {
-		problems = append(problems, fmt.Sprintf("got exit code %d, want one of %v", code, codes))
-	}
-	if len(problems) > 0 {
-		t.Errorf("mc logs: %s\n%s", strings.Join(problems, "; "), out)
-	}
-}
-
-var answerLine = regexp.MustCompile(`(?m)^(` + string(hit+"|"+notHit+"|"+cannotTell) + `) ([^:\n]+):`)
-
-// parseAnswers returns the first answer about each bug in the output of mc logs, which is the worst.
-func parseAnswers(out string) answers {
-	all := answers{}
-	for _, found := range slices.Backward(answerLine.FindAllStringSubmatch(out, -1)) {
-		all[found[2]] = answer(found[1])
-	}
-	return all
 }
