@@ -62,9 +62,10 @@ func TestDrive(t *testing.T) {
 					},
 					"Receive": func(c *cluster, p raft.Packet) error {
 						// The system cannot show all of the log that a packet of the spec has.
-						for at, q := range c.state.Network.Indexed() {
+						for q := range c.state.Network.All() {
 							if q.Message == p.Message {
-								p = c.state.Network.Remove(at)
+								p = q
+								c.state.Network.Remove(q)
 								break
 							}
 						}
@@ -103,12 +104,12 @@ func visible(s raft.State, snapshots bool) raft.State {
 			s.Progress[i][j].Active = s.Progress[i][j].Active && snapshots
 		}
 	}
-	for i, p := range s.Network.Indexed() {
+	s.Network = s.Network.Renamed(func(p raft.Packet) raft.Packet {
 		if p.Type == raft.MsgApp || p.Type == raft.MsgSnap {
 			p.Log = after(p.Log, p.Index)
-			s.Network.Put(i, p)
 		}
-	}
+		return p
+	})
 	s.Changes.Clear()
 	s.Leader, s.Crashes = [len(s.Leader)]raft.ID{}, 0
 	return s

@@ -16,6 +16,8 @@ type Behaviour struct {
 	Loop int
 	// Fault is set if the behaviour ends with a fault of the spec.
 	Fault *Fault
+	// Failure is set if the last step fails an assertion. No step follows it.
+	Failure *Failure
 }
 
 // NoLoop is the Loop of a [Behaviour] that is a finite prefix.
@@ -45,6 +47,7 @@ func (m *Machine) Replay(b *Behaviour) error {
 		}
 		next, blocked, fault := w.Step(b.States[i], l)
 		switch {
+		case fault.Asserts() && b.Failure != nil && i == b.Steps()-1:
 		case fault != nil:
 			return fmt.Errorf("step %d: %w", i+1, fault)
 		case blocked != nil:

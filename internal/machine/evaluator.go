@@ -55,6 +55,8 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 		}
 		position, fault := e.CheckStep(from, to, properties)
 		return position >= 0, fault
+	case InSteps:
+		return false, nil
 	default:
 		return e.deadlock(to)
 	}

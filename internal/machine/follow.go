@@ -28,7 +28,7 @@ func (f *StepError) Error() string {
 }
 
 // Follow takes the given steps, starting in the state from. If a step cannot be taken, the
-// behaviour ends before it, and the error is not nil.
+// behaviour ends before it, and the error is not nil. Only the last step may fail an assertion.
 func (m *Machine) Follow(from []byte, steps []Instance) (*Behaviour, *StepError) {
 	b := &Behaviour{States: [][]byte{from}, Loop: NoLoop}
 	w := m.NewWorker()
@@ -38,6 +38,9 @@ func (m *Machine) Follow(from []byte, steps []Instance) (*Behaviour, *StepError)
 			return b, &StepError{Step: i + 1, Instance: in, Unknown: unknown}
 		}
 		next, blocked, fault := w.Step(b.States[i], l)
+		if fault.Asserts() && i == len(steps)-1 {
+			return m.FailingStep(b, l), nil
+		}
 		if blocked != nil || fault != nil {
 			return b, &StepError{Step: i + 1, Instance: in, Blocked: blocked, Fault: fault}
 		}

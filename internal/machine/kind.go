@@ -9,6 +9,7 @@ const (
 	StepInvariant    Kind = "step invariant"    // holds between every state and its successors
 	Witness          Kind = "witness"           // some state satisfies it
 	NoDeadlock       Kind = "deadlock freedom"  // every state has a step to a different one, or is terminal
+	Assertion        Kind = "assertion"         // no step fails a model.Assert
 	LeadsTo          Kind = "leads-to"          // after every p, some q
 	Eventually       Kind = "eventually"        // some p
 	EventuallyAlways Kind = "eventually always" // from some state on, p in all states
@@ -20,11 +21,12 @@ const (
 // Scope determines where a property is checked.
 type Scope uint8
 
-// The scopes. Properties of the first three are safety properties.
+// The scopes. Properties of the first four are safety properties.
 const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
 	OnEnds                    // in the states without such a step
+	InSteps                   // by the steps themselves, which end with a [Fault]
 	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 
@@ -35,6 +37,8 @@ func (k Kind) Scope() Scope {
 		return OnSteps
 	case NoDeadlock:
 		return OnEnds
+	case Assertion:
+		return InSteps
 	case LeadsTo, Eventually, EventuallyAlways, AlwaysEventually, Formula, AlwaysPossible:
 		return OnBehaviours
 	}

@@ -2,7 +2,9 @@ package machine
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"unsafe"
@@ -82,14 +84,17 @@ func setNarrating(n *Narration, inProgress bool) {
 
 // Narrate repeats the effect of the step from s to t, and returns what it says. If the effect panics, Narrate
 // returns the fault and an empty narration. The narration is also empty if the effect does not lead to t, since
-// it would describe another step.
+// it would describe another step. After a failed assertion, it has what was said until then.
 func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) {
 	action, at := m.Locate(by)
 	n := &Narration{state: m.Clone(s)}
 	setNarrating(n, true)
 	defer func() {
 		setNarrating(n, false)
-		if r := recover(); r != nil {
+		r := recover()
+		if _, asserted := r.(Failure); asserted {
+			said = *n
+		} else if r != nil {
 			fault = FaultOf(r, "story.Say")
 		}
 	}()
@@ -98,4 +103,23 @@ func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) 
 		return Narration{}, nil
 	}
 	return *n, nil
+}
+
+// LaneOf returns the lane of a value with the given type and text. An identifier without a String method gets the name
+// of its type, as in "client 0".
+func LaneOf(t reflect.Type, text string) string {
+	if t != nil && IsInteger(t) && t.PkgPath() != "" && !t.Implements(stringer) {
+		return strings.ToLower(t.Name()) + " " + text
+	}
+	return text
+}
+
+// Lane returns the lane of a value of the parameter. It is the same for all parameters of a type that names its values,
+// so that from=B and to=B are one node. Other values, such as plain numbers, get the name of the parameter.
+func (d *Domain) Lane(value string) string {
+	t := d.Typed.Type().Elem()
+	if lane := LaneOf(t, value); lane != value || t.Implements(stringer) || t.Kind() == reflect.String {
+		return lane
+	}
+	return d.Name + " " + value
 }

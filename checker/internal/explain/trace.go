@@ -66,6 +66,9 @@ func Explain(ctx context.Context, m *machine.Machine, b *machine.Behaviour, prop
 	p, search := &m.Properties[property], result.NewSearch(m, []int{property})
 	search.Results[0] = result.New(p, result.IfFound(p.Kind))
 	search.Results[0].Behaviour = b
+	if p.Kind == machine.Assertion {
+		search.Results[0].Meaning = b.Failure.String()
+	}
 	AddTraces(ctx, search, 0)
 	t := search.Results[0].Trace
 	t.Shortest = false // b does not come from a search

@@ -1,7 +1,6 @@
 package raft
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,7 +20,7 @@ type State struct {
 	Server   [maxServers]Server                     `index:"server"`
 	Log      [maxServers]Entries                    `index:"server"` // the terms of all entries
 	Progress [maxServers][maxServers]Progress       `index:"server"` // what each leader knows about the logs of others
-	Network  model.Seq[Packet, [maxMessages]Packet] // messages on their way, in the order of compare
+	Network  model.Bag[Packet, [maxMessages]Packet] // messages on their way
 	Changes  model.Seq[Change, [maxChanges]Change]  // the membership changes among all entries
 	Leader   [maxTerms + 1]ID                       // the first leader of each term, for ElectionSafety
 	Crashes  uint8                                  // so far
@@ -47,21 +46,6 @@ type Packet struct {
 }
 
 func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.To, p.Message) }
-
-// compare orders packets, so that Send can keep the network sorted. It returns 0 only for equal messages. Log needs no
-// comparison: a leader only appends to its log, so the sender, the term and the last entry determine it.
-func (p *Packet) compare(q *Packet) int {
-	order := cmp.Or(cmp.Compare(p.To, q.To), cmp.Compare(p.From, q.From), cmp.Compare(p.Term, q.Term),
-		cmp.Compare(p.Type, q.Type), cmp.Compare(p.Index, q.Index), cmp.Compare(p.Entries, q.Entries),
-		cmp.Compare(p.Commit, q.Commit), cmp.Compare(p.RejectHint, q.RejectHint), cmp.Compare(p.LogTerm, q.LogTerm))
-	switch {
-	case order != 0 || p.Reject == q.Reject:
-		return order
-	case p.Reject: // a rejection comes after the acceptance
-		return 1
-	}
-	return -1
-}
 
 // node returns the server with the given id as a node, whose methods change that server in s. The caller lets the node
 // handle one input, and then calls settle to send the resulting messages and apply committed entries.
@@ -159,29 +143,19 @@ func (r *rules) send(s *State, n *node, m *Message) {
 }
 
 // Send puts a message into the network, unless it is already there. room is the capacity of the network: if it is full,
-// the new message is lost. The network stays sorted, so that the order of sending makes no different states.
+// the new message is lost.
 func (s *State) Send(p Packet, room int) {
-	at := 0
-	for ; at < s.Network.Len(); at++ {
-		q := s.Network.At(at)
-		order := p.compare(&q)
-		if order == 0 {
-			return
-		}
-		if order < 0 {
-			break
-		}
-	}
-	if s.Network.Len() < room {
-		s.Network.Insert(at, p)
+	// Log needs no comparison: a leader only appends to its log, so the sender, the term and the last entry determine it.
+	if s.Network.Len() < room && !s.Network.Any(func(q Packet) bool { return q.Message == p.Message }) {
+		s.Network.Add(p)
 	}
 }
 
 // Forget removes the messages that no longer make a difference: those of older terms, and
 // answers to a server that is no longer a candidate or leader. This leaves fewer states.
 func (s *State) Forget() {
-	for at := s.Network.Len() - 1; at >= 0; at-- { // backwards, because a removal shifts the later messages
-		p := s.Network.At(at)
+	network := s.Network // a copy, since the loop removes messages
+	for p := range network.All() {
 		to := &s.Server[p.To]
 		switch {
 		case p.Term > to.Term: // keep it: it will make the receiver a follower
@@ -189,7 +163,7 @@ func (s *State) Forget() {
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,
 			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match: // acknowledged before
-			s.Network.Remove(at)
+			s.Network.Remove(p)
 		}
 	}
 }

@@ -32,15 +32,15 @@ func (m Message) String() string { return [...]string{"token", "marker"}[m] }
 // System is where the tokens are. It is the state of the system without snapshots.
 type System struct {
 	Has    [maxProcs]uint8           `index:"proc"`
-	Moving [maxProcs][maxProcs]uint8 `index:"proc"` // by sender and receiver
+	Moving [maxProcs][maxProcs]uint8 `index:"proc,proc"` // by sender and receiver
 }
 
 // State holds the processes, the channels and the snapshot. A process that has recorded its tokens has its
 // own marker.
 type State struct {
 	Has      [maxProcs]uint8                                               `index:"proc"`
-	Net      [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc"` // by sender and receiver
-	Markers  [maxProcs]Procs                                               `index:"proc"` // whose markers a process has
+	Net      [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc,proc"` // by sender and receiver
+	Markers  [maxProcs]Procs                                               `index:"proc"`      // whose markers a process has
 	Snapshot System
 }
 

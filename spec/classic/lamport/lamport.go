@@ -45,11 +45,11 @@ type Channel = model.Seq[Message, [maxMessages]Message]
 
 // State holds the processes and the channels between them.
 type State struct {
-	Clock [maxProcs]uint8                  `index:"proc"` // from 1
-	Knows [maxProcs][maxProcs]uint8        `index:"proc"` // [p][q]: the time of q's request as far as p knows, or 0
+	Clock [maxProcs]uint8                  `index:"proc"`      // from 1
+	Knows [maxProcs][maxProcs]uint8        `index:"proc,proc"` // [p][q]: the time of q's request as far as p knows, or 0
 	Acks  [maxProcs]model.Set[Proc, uint8] `index:"proc"`
 	Holds model.Set[Proc, uint8]
-	Net   [maxProcs][maxProcs]Channel `index:"proc"` // by sender and receiver
+	Net   [maxProcs][maxProcs]Channel `index:"proc,proc"` // by sender and receiver
 }
 
 // Entry is the spec.

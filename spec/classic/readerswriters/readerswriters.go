@@ -56,14 +56,16 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act2("Ask", actors, kinds,
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
 				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).FairEach(model.Weak),
-			model.ActOn("Begin", func(s *State) *model.Seq[Request, [2 * maxActors]Request] { return &s.Queue },
-				func(s *State, r Request) bool {
-					return (overtake || r == s.Queue.First()) && s.Writing.Empty() && (r.Kind == Read || s.Reading.Empty())
+			// ActOn would take only the first request of the queue, so the request is chosen by parameters.
+			model.Act2("Begin", actors, kinds,
+				func(s *State, a Actor, k Kind) bool {
+					place := s.Queue.Index(Request{a, k})
+					return (place == 0 || overtake && place > 0) && s.Writing.Empty() && (k == Read || s.Reading.Empty())
 				},
-				func(s *State, r Request) {
-					s.Queue.Remove(s.Queue.Index(r))
-					s.Reading.Put(r.Who, r.Kind == Read)
-					s.Writing.Put(r.Who, r.Kind == Write)
+				func(s *State, a Actor, k Kind) {
+					s.Queue.Remove(s.Queue.Index(Request{a, k}))
+					s.Reading.Put(a, k == Read)
+					s.Writing.Put(a, k == Write)
 				}).FairEach(strength),
 			model.Act1("End", actors,
 				func(s *State, a Actor) bool { return s.Reading.Has(a) || s.Writing.Has(a) },

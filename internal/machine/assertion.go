@@ -1,0 +1,40 @@
+package machine
+
+import (
+	"fmt"
+	"path"
+	"slices"
+)
+
+// Assertions is the name of the optional property that no step fails a model.Assert.
+//
+// A failure unwinds the effect as a panic does, so searches treat it as a [Fault]: they end after its level, and find a
+// shortest path to the state before the step. Only their result makes it a violation, with [Machine.FailingStep].
+const Assertions = "Assertions"
+
+// Failure is the panic value of model.Assert.
+type Failure struct {
+	Text     string
+	Location Location
+}
+
+// String returns the text in quotes, since it says what is not true, and the line.
+func (f Failure) String() string {
+	return fmt.Sprintf("%q fails at %s:%d", f.Text, path.Base(f.Location.File), f.Location.Line)
+}
+
+// Asserts reports whether f, which may be nil, is a failed assertion in a step, and so no error of the spec.
+func (f *Fault) Asserts() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
+
+// FailingStep returns b with one more step, which must fail an assertion. The new state is as the effect has left it
+// at the assertion.
+func (m *Machine) FailingStep(b *Behaviour, by Label) *Behaviour {
+	w, last := m.NewWorker(), b.States[b.Steps()]
+	copyWords(w.step, Words(last)) // in case the guard asserts
+	_, _, fault := w.Step(last, by)
+	m.ClearPadding(w.step)
+	return &Behaviour{
+		States: append(slices.Clip(b.States), Bytes(w.step)), Labels: append(slices.Clip(b.Labels), by),
+		Loop: NoLoop, Failure: &fault.Failure,
+	}
+}
