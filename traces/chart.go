@@ -2,11 +2,11 @@ package traces
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"mc/internal/describe/diff"
 	"mc/internal/describe/plain"
+	"mc/internal/machine"
 	"mc/model/result"
 )
 
@@ -38,19 +38,8 @@ func stepTexts(t *result.Trace, i int) (text, details string) {
 	return step.String(), strings.Join(diff.Texts(diff.ChangedBy(step.Args, before, step.Fields)), "; ")
 }
 
-// faultyText returns the mark of a step that takes a faulty branch, such as "BUG HDDS-17573", or "".
-func faultyText(step *result.TraceStep) string {
-	var bugs []string
-	for _, branch := range step.Faulty {
-		if !slices.Contains(bugs, branch.Bug) {
-			bugs = append(bugs, branch.Bug)
-		}
-	}
-	if bugs == nil {
-		return ""
-	}
-	return plain.Join(" ", "BUG", strings.Join(bugs, ", "))
-}
+// faultyMark returns the mark below a step that takes a faulty branch, such as "^ BUG HDDS-17573".
+func faultyMark(b machine.FaultyBranch) string { return plain.Join(" ", "^ BUG", b.Bug) }
 
 // messageTexts describes the messages that Steps[i] says it receives, and then those that it sends.
 func messageTexts(t *result.Trace, i int) []string {
@@ -69,9 +58,10 @@ func messageTexts(t *result.Trace, i int) []string {
 	return append(received, sent...)
 }
 
-// faultyLegend explains [faultyText] in pictures.
-const faultyLegend = "BUG: the step takes the faulty branch"
-
-func hasFaultyStep(t *result.Trace) bool {
-	return slices.ContainsFunc(t.Steps, func(s result.TraceStep) bool { return s.Faulty != nil })
+// faultyText returns the mark of a step that takes a faulty branch, such as "BUG HDDS-17573", or "".
+func faultyText(step *result.TraceStep) string {
+	if step.Faulty == nil {
+		return ""
+	}
+	return plain.Join(" ", "BUG", step.Faulty[0].Bug)
 }

@@ -70,7 +70,7 @@ func TestLocations(t *testing.T) {
 	for _, a := range m.Actions {
 		check(a.Name, fmt.Sprintf("%s(%q,", a.Name, a.Name), a.Location())
 	}
-	for _, p := range m.Properties {
+	for _, p := range m.Properties[:m.Property(machine.Assertions)] {
 		check(p.Name, fmt.Sprintf("(%q", p.Name), p.Location())
 	}
 	if l := (&machine.Action{}).Location(); l != (machine.Location{}) {
