@@ -5,7 +5,7 @@ import "fmt"
 // Optional is an identifier or, if zero, none: s.Holder == model.Some(c).
 type Optional[E integer] struct {
 	some bool
-	id   E `wrap:"ok"` // 0 unless some
+	id   E // 0 unless some
 }
 
 // Some returns an Optional with an identifier.

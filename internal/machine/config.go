@@ -36,9 +36,6 @@ type Setting struct {
 	// reports whether it is a part of the real fix: "on" switches on all parts.
 	Fix  bool `json:"fix,omitempty"`
 	Part bool `json:"part,omitempty"`
-
-	// Site is where the spec reads the setting.
-	Site Site `json:"-"`
 }
 
 // Range is the set of allowed values of a setting: the numbers from Min to Max, or

@@ -117,6 +117,9 @@ func (e *Evaluator) deadlock(state []byte) (bool, *Fault) {
 
 // Fault returns the first fault found when checking state and the steps from it, or nil.
 func (e *Evaluator) Fault(state []byte) *Fault {
+	if fault := e.Machine.OverflowFault(state); fault != nil {
+		return fault
+	}
 	for _, p := range e.properties {
 		if _, fault := e.Values(p, state); fault != nil {
 			return fault

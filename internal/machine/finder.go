@@ -86,6 +86,9 @@ func (m *Machine) limitToActions(p *Property) error {
 // AppliesTo reports whether the step invariant is limited to some actions (p.Of), and the given one is among them.
 func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
 
+// AppliesToLabel reports whether the property is not limited to some actions, or the label is one of their instances.
+func (p *Property) AppliesToLabel(l Label) bool { return p.labels == nil || p.labels[l] }
+
 // RelabelLastStep attributes the last step of a counterexample to one of the actions in p.Of, if one leads to the
 // same state. Several actions may lead there, and a search records only the first.
 func (p *Property) RelabelLastStep(b *Behaviour) {

@@ -19,7 +19,7 @@ type layout struct {
 	stride int // size rounded up to whole words, in bytes; at least one word
 	pads   []pad
 
-	integers []integerWord // integers that must not wrap
+	integers []integerWord // see NearOverflow
 }
 
 // pad marks padding in one word of a state by zero bits in mask. The compiler may leave
@@ -63,7 +63,7 @@ func layoutOf(t reflect.Type) (layout, error) {
 			l.pads = append(l.pads, pad{word, mask})
 		}
 	}
-	l.findIntegers(t)
+	l.integers = integerWords(t, words)
 	return l, nil
 }
 

@@ -29,20 +29,22 @@ func Caller(skip int) Site {
 	return Site(pc[0])
 }
 
+func (s Site) frame() runtime.Frame {
+	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
+	return f
+}
+
 // Location returns the source line of s, or the zero Location if s is 0.
 func (s Site) Location() Location {
 	if s == 0 {
 		return Location{}
 	}
-	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
+	f := s.frame()
 	return Location{fileOf(f.Function, f.File), f.Line}
 }
 
 // Function returns the name of the function or method that contains s, or "" if that is a function literal.
-func (s Site) Function() string {
-	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
-	return shortName(f.Function)
-}
+func (s Site) Function() string { return shortName(s.frame().Function) }
 
 // FunctionName returns the name of the function or method f, or "" if f is nil or a function literal.
 func FunctionName(f any) string {
@@ -63,10 +65,7 @@ func shortName(function string) string {
 }
 
 // Package returns the import path of the package that contains s.
-func (s Site) Package() string {
-	f, _ := runtime.CallersFrames([]uintptr{uintptr(s)}).Next()
-	return packageOf(f.Function)
-}
+func (s Site) Package() string { return packageOf(s.frame().Function) }
 
 // packageOf returns the import path in the full name of a function: mc/model for mc/model.(*Entry).Machine. The
 // path ends at the first dot after the last slash.

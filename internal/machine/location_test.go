@@ -90,31 +90,3 @@ func TestFolderOf(t *testing.T) {
 		}
 	}
 }
-
-// TestSettingLocations checks that the location of a setting is the line that reads it.
-func TestSettingLocations(t *testing.T) {
-	read := map[string]int{}
-	line := func(name string) string {
-		_, _, n, _ := runtime.Caller(1)
-		read[name] = n
-		return name
-	}
-	e := model.Define("settings", "", func(c *model.Config) *model.Spec[located] {
-		c.Int(line("int"), 1, 0, 2, "")
-		c.Bool(line("bool"), false, "")
-		model.Choice(c, line("choice"), "a", "", "a", "b")
-		c.Fix(line("fix"), "")
-		c.Alternative(line("alternative"), "")
-		return &model.Spec[located]{Init: []located{{}}}
-	})
-	m, err := e.Machine(model.Selection{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range m.Config.Settings {
-		name, want := s.Name, read[s.Name]
-		if got := s.Site.Location(); got.Line != want || got.File != "internal/machine/location_test.go" {
-			t.Errorf("%s: got %v, want line %d", name, got, want)
-		}
-	}
-}

@@ -34,38 +34,13 @@ func (m *Machine) Normal(state []byte) (normal []byte) {
 	return normal
 }
 
-// ClockNearLimit reports whether a behaviour ends with an integer that the view changes, that is in the last eighth of
-// its range, and that has risen to there in many steps. A sum such as Now+timeout may then wrap around unnoticed. A
-// large value that was assigned at once, such as 255 for nobody, is no clock.
-func (m *Machine) ClockNearLimit(b *Behaviour) bool {
-	const leastRises = 8
-	last, normal := Words(b.States[b.Steps()]), Words(m.Normal(b.States[b.Steps()]))
-	for _, group := range m.layout.integers {
-		for _, n := range group.integers {
-			if rank := n.rank(last[group.word]); rank == n.rank(normal[group.word]) || rank < n.most()-n.most()/8 {
-				continue
-			}
-			rises, highest := 0, n.rank(Words(b.States[0])[group.word])
-			for _, state := range b.States {
-				if rank := n.rank(Words(state)[group.word]); rank > highest {
-					rises, highest = rises+1, rank
-				}
-			}
-			if rises >= leastRises {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // BehaviourThrough returns a lasso whose states have the given normal forms. The last one equals that at the index
 // loop. Each step has the first label that fits, unless fairness needs another.
 //
 // Steps that a search sees as one may differ in what the view hides, and then each counts only for its own fairness
 // conditions. So the result may go around the loop several times.
 //
-// If the view is wrong or an integer overflows, the result may end early or be unfair: see [Machine.Verify].
+// If the view is wrong, the result may end early or be unfair: see [Machine.Verify].
 func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	e := m.NewEvaluator(nil)
 	first := slices.IndexFunc(m.Init, func(s []byte) bool { return bytes.Equal(m.Normal(s), normal[0]) })

@@ -14,16 +14,14 @@ type Worker struct {
 	Machine *Machine
 	// record describes the current call. It is followed in memory by from and next, the
 	// states that are passed to the spec's functions. Only step invariants and the view use next.
-	record        []uint64
-	from          []uint64
-	next          []uint64
-	step          []uint64 // result of Step
-	probe         []uint64 // scratch for the detection of overflow
-	allowOverflow bool     // see AllowOverflow
-	call          *callRecord
-	expansion     Expansion // passed to the actions
-	actions       []activeAction
-	_             [64]byte
+	record    []uint64
+	from      []uint64
+	next      []uint64
+	step      []uint64 // result of Step
+	call      *callRecord
+	expansion Expansion // passed to the actions
+	actions   []activeAction
+	_         [64]byte
 }
 
 // Expansion collects the successors of a state. The actions of a spec write to it.
@@ -50,7 +48,7 @@ type activeAction struct {
 // NewWorker returns a new worker for one goroutine.
 func (m *Machine) NewWorker() *Worker {
 	words := m.StateBytes / wordBytes
-	w := &Worker{Machine: m, step: make([]uint64, words), probe: make([]uint64, words), record: make([]uint64, m.recordSize())}
+	w := &Worker{Machine: m, step: make([]uint64, words), record: make([]uint64, m.recordSize())}
 	states := w.record[recordWords:]
 	w.from, w.next = states[:words:words], states[words:2*words:2*words]
 	w.call = (*callRecord)(Pointer(w.record))
@@ -112,32 +110,12 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	}
 	w.call.end()
 	out.Labels = out.Labels[:x.count]
-	words := Words(state)
-	if !equalWords(w.from, words) {
+	if !equalWords(w.from, Words(state)) {
 		return w.findWriter(state)
 	}
 	for _, p := range w.Machine.layout.pads {
 		for i := first; i < out.Len(); i++ {
 			out.words[i*out.stride+p.word] &= p.mask
-		}
-	}
-	if w.allowOverflow {
-		return nil
-	}
-	// Only steps with a large integer need the slow test of wrapFault.
-	for i := range w.Machine.layout.integers {
-		integers := &w.Machine.layout.integers[i]
-		from := words[integers.word]
-		for j := first; j < out.Len(); j++ {
-			to := out.words[j*out.stride+integers.word]
-			if to == from {
-				continue
-			}
-			if largeBits := integers.large(from) | integers.large(to); largeBits != 0 {
-				if fault := w.wrapFault(words, Words(out.State(j)), out.Labels[j]); fault != nil {
-					return fault
-				}
-			}
 		}
 	}
 	return nil
@@ -196,8 +174,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	a.Apply(Pointer(w.step), at)
 	w.call.end()
 	w.Machine.ClearPadding(w.step)
-	// A step that makes an integer overflow has both a successor and a fault.
-	return Bytes(w.step), nil, w.wrapFault(Words(state), w.step, by)
+	return Bytes(w.step), nil, nil
 }
 
 // StepByMove is like Step for a move. It is blocked if the state lacks the element of the move.

@@ -138,9 +138,10 @@ func (v *ViewChecker) stepsOf(x *comparison) []step {
 		_ = x.worker.Normalize(target) // checking the successor reports the fault
 		s.action, s.target = m.ActionOf(l), string(target)
 		stutters := bytes.Equal(next, x.state)
-		for at := range v.stepChecks {
+		for at, p := range v.stepChecks {
 			verdict := "+"
-			if !stutters {
+			// CheckStep also counts the step if another action leads to the same state, which may depend on what is hidden.
+			if !stutters && m.Properties[p].AppliesToLabel(l) {
 				if violated, fault := x.worker.CheckStep(x.state, next, v.stepChecks[at:at+1]); fault != nil {
 					verdict = "?"
 				} else if violated >= 0 {

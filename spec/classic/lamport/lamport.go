@@ -27,7 +27,7 @@ type Message uint8
 // The messages that are no requests.
 const (
 	Ack     Message = 0
-	Release Message = 255
+	Release Message = 200 // above any time
 )
 
 func (m Message) String() string {

@@ -18,7 +18,7 @@ func TestAbstractSpec(t *testing.T) {
 		return s
 	})
 	r := modeltest.Search(t, e, model.Selection{})
-	if got := r.Distinct - r.Cut; got != 4097 || !r.Exhausted {
+	if got := r.Distinct; got != 4097 || !r.Exhausted {
 		t.Errorf("got %d states, want 4097", got)
 	}
 }

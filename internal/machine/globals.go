@@ -1,0 +1,118 @@
+package machine
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"strings"
+)
+
+// ValidateBuild returns an error for each assignment to a package variable in the function build of a spec. The
+// machines of all scenarios would share that variable. It also looks into the function literals of build, and into
+// the functions of the same file to which build hands its model.Config. Without the source, it returns nil.
+func ValidateBuild(build any, defined Site) error {
+	f := runtime.FuncForPC(reflect.ValueOf(build).Pointer())
+	if f == nil {
+		return nil
+	}
+	path, line := f.FileLine(f.Entry())
+	paths := []string{path}
+	// A method value has no line of its own. Look for its name beside the definition of the spec.
+	method := ""
+	if strings.HasSuffix(f.Name(), "-fm") && packageOf(f.Name()) == defined.Package() {
+		method = shortName(f.Name())
+		paths, _ = filepath.Glob(filepath.Join(filepath.Dir(defined.frame().File), "*.go"))
+	}
+	var errs []error
+	for _, path := range paths {
+		lines := token.NewFileSet()
+		file, err := parser.ParseFile(lines, path, nil, 0)
+		if err != nil || !filepath.IsAbs(path) { // with -trimpath, it may be another file
+			continue
+		}
+		var found ast.Node // the innermost function that fits
+		for n := range ast.Preorder(file) {
+			d, _ := n.(*ast.FuncDecl)
+			named := d != nil && d.Recv != nil && d.Name.Name == method
+			if takesConfig(n) && (named || method == "" && lines.Position(n.Pos()).Line <= line && line <= lines.Position(n.End()).Line) {
+				found = n
+			}
+		}
+		for _, v := range assignedGlobals(file, found, map[ast.Node]bool{nil: true}) {
+			errs = append(errs, fmt.Errorf("%s:%d: build assigns to the package variable %s, which all scenarios would share; "+
+				"use a local variable of build, or a field of the state", fileOf(f.Name(), path), lines.Position(v.Pos()).Line, v.Name))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// takesConfig reports whether n is a function with a Config among its parameters.
+func takesConfig(n any) (found bool) {
+	var t *ast.FuncType
+	switch n := n.(type) {
+	case *ast.FuncDecl:
+		t = n.Type
+	case *ast.FuncLit:
+		t = n.Type
+	default:
+		return false
+	}
+	for part := range ast.Preorder(t.Params) {
+		name, ok := part.(*ast.Ident)
+		found = found || ok && name.Name == "Config"
+	}
+	return found
+}
+
+// assignedGlobals returns the package variables that a function of a file assigns to, as a whole or in part.
+//
+// The parser resolves the names that the file declares. Any other name belongs to another file or package.
+//
+//nolint:staticcheck // ast.Object is deprecated because of composite literals, which are not assigned to
+func assignedGlobals(file *ast.File, function ast.Node, visited map[ast.Node]bool) (all []*ast.Ident) {
+	if visited[function] {
+		return nil
+	}
+	visited[function] = true
+	for n := range ast.Preorder(function) {
+		var targets []ast.Expr
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			targets = n.Lhs
+		case *ast.IncDecStmt:
+			targets = []ast.Expr{n.X}
+		case *ast.RangeStmt:
+			targets = []ast.Expr{n.Key, n.Value}
+		case *ast.Ident:
+			if n.Obj != nil && takesConfig(n.Obj.Decl) {
+				all = append(all, assignedGlobals(file, n.Obj.Decl.(ast.Node), visited)...)
+			}
+		}
+		for _, target := range targets {
+			if v := variableOf(target); v != nil && v.Name != "_" && v.Obj == file.Scope.Lookup(v.Name) {
+				all = append(all, v)
+			}
+		}
+	}
+	return all
+}
+
+// variableOf returns the variable of which x is a part, or nil.
+func variableOf(x ast.Expr) *ast.Ident {
+	switch x := ast.Unparen(x).(type) {
+	case *ast.Ident:
+		return x
+	case *ast.SelectorExpr:
+		return variableOf(x.X)
+	case *ast.IndexExpr:
+		return variableOf(x.X)
+	case *ast.StarExpr:
+		return variableOf(x.X)
+	}
+	return nil
+}
