@@ -29,6 +29,6 @@ func ExampleMain() {
 	//
 	//   2 distinct states, 3 generated, depth 2; complete
 	//
-	// 1 search: all results are as expected (exit code 0)
+	// All 2 checks pass.
 	// 0
 }

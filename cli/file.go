@@ -16,19 +16,16 @@ type outputFile struct {
 	stream *os.File // open if the file is a device, pipe or standard stream, which cannot be replaced
 }
 
-// newOutputFile checks before a search that the file of a flag can be written. If not, it records an
-// error and returns nil.
-func (a *app) newOutputFile(flag, path string) *outputFile {
+// newOutputFile returns the file of a flag, after checking that it can be written, so that no search is wasted.
+func newOutputFile(flag, path string) (*outputFile, error) {
 	if path == "" {
-		a.argErrorf(flag, "", "want a file name")
-		return nil
+		return nil, fmt.Errorf("%s: want a file name", flag)
 	}
 	f := &outputFile{flag: flag, path: resolveLinks(path)}
 	if err := f.probe(); err != nil {
-		a.addError(fileError(flag+" "+path, err))
-		return nil
+		return nil, fileError(flag+" "+path, err)
 	}
-	return f
+	return f, nil
 }
 
 // resolveLinks returns a path without symbolic links, or path itself if it does not exist.
@@ -81,7 +78,6 @@ func isStream(f *os.File) bool {
 	return !info.Mode().IsRegular() || os.SameFile(info, stdout) || os.SameFile(info, stderr)
 }
 
-// X
 // createTemporary creates a hidden file with a random name in the directory of f.path. Unlike os.CreateTemp, it uses
 // the default permissions.
 func (f *outputFile) createTemporary() (*os.File, error) {

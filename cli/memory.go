@@ -2,7 +2,6 @@ package cli
 
 import (
 	"math"
-	"runtime/debug"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 )
@@ -15,15 +14,6 @@ const memoryShare = 0.8
 // limit of the container (cgroup) if that is smaller. It returns 0, for no limit, if both are unknown.
 func DefaultMemory() int64 {
 	return shareOfSmallest(memlimit.FromSystem, memlimit.FromCgroup)
-}
-
-// limitHeap makes the garbage collector keep Go's heap within maxMemory if it can, unless that is 0 or tiny. Otherwise
-// a spec with a large heap would double it by the builds that follow a search.
-func limitHeap(maxMemory int64) {
-	if maxMemory > 2*processBytes {
-		current := debug.SetMemoryLimit(-1)
-		debug.SetMemoryLimit(min(current, maxMemory-processBytes))
-	}
 }
 
 // shareOfSmallest returns memoryShare of the smallest limit in bytes, or 0 if there is none.

@@ -21,7 +21,7 @@ func (e signalError) Error() string {
 
 // untilSignal returns a context that ends with the first SIGINT, SIGTERM or SIGHUP. A second signal
 // ends the process at once, without changing any output file.
-func (a *app) untilSignal() (context.Context, context.CancelCauseFunc) {
+func (a *app) untilSignal() context.Context {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM)
@@ -41,5 +41,5 @@ func (a *app) untilSignal() (context.Context, context.CancelCauseFunc) {
 		a.logf("stopped by a second signal; results were not written")
 		os.Exit(exitSignal + int(second.(syscall.Signal)))
 	}()
-	return ctx, cancel
+	return ctx
 }

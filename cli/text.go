@@ -56,3 +56,12 @@ func (t textWriter) heading(title string) { fmt.Fprintf(t.w, "\n%s\n", title) }
 func isTerminal(f *os.File) bool {
 	return term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb"
 }
+
+// twoColumns prints a text, and another that ends at the right edge: in the same line if there is room.
+func (t textWriter) twoColumns(left, right string) {
+	if plain.Width(left+"  "+right) > columns {
+		fmt.Fprintln(t.w, plain.Escape(left))
+		left = ""
+	}
+	fmt.Fprintln(t.w, plain.Escape(plain.PadRight(left, columns-plain.Width(right))+right))
+}

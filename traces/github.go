@@ -1,11 +1,10 @@
 package traces
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
-
-	"mc/internal/describe/plain"
 )
 
 // Limits of an annotation in bytes.
@@ -14,37 +13,32 @@ const (
 	maxGitHubTitle   = 200  // keeps it on one line
 )
 
-// WriteGitHub writes a workflow command for each unexpected result: a violation that is not excused, an error, and a
-// verdict that is incomplete, vacuous or assumes a reduction. GitHub Actions shows the commands as annotations next to
-// the lines of the spec. It ignores the options, and returns the error of w.
+// WriteGitHub writes a workflow command for each violation, each error, and each verdict that is incomplete, vacuous or
+// assumes a reduction. GitHub Actions shows the commands as annotations next to the lines of the spec. It ignores the
+// options, and returns the error of w.
 func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
-	for _, s := range d.testSuites() {
-		for _, t := range s.tests {
-			doubtful := t.result != nil && (t.result.Vacuous || assumption(t.result) != "")
-			if t.status == failed || t.status == errored || doubtful {
-				b.WriteString(t.annotation(s.spec))
+	for _, search := range d.Searches() {
+		for _, t := range testsOf(&search) {
+			if problem := cmp.Or(t.Failure, t.Error); problem != nil || t.doubtful {
+				b.WriteString(t.annotation(cmp.Or(problem, &junitText{}).Text))
 			}
 		}
 	}
 	return write(w, b.String())
 }
 
-// annotation returns the workflow command "::severity properties::message" for the test.
-func (t *testCase) annotation(spec string) string {
+// annotation returns the workflow command "::severity properties::message" for a test with some details.
+func (t *junitCase) annotation(details string) string {
 	severity := "warning"
-	if t.status == failed || t.trace != nil { // a fault of the spec does not have the status failed, but has a trace
+	if t.Failure != nil || t.Error != nil && t.Error.Type == "fault" {
 		severity = "error"
 	}
-	title := t.name
-	if t.trace != nil && t.trace.Fault == "" && t.name == t.trace.Property {
-		title = headline(t.trace)
+	properties := "title=" + githubPropertyEscapes.Replace(clip(t.Name, maxGitHubTitle))
+	if t.File != "" {
+		properties = fmt.Sprintf("file=%s,line=%d,%s", githubPropertyEscapes.Replace(t.File), t.Line, properties)
 	}
-	properties := "title=" + githubPropertyEscapes.Replace(clip(plain.Escape(spec+": "+title), maxGitHubTitle))
-	if at := t.location; at.File != "" {
-		properties = fmt.Sprintf("file=%s,line=%d,%s", githubPropertyEscapes.Replace(at.File), at.Line, properties)
-	}
-	message := clip(strings.TrimSpace(plain.Escape(t.message)+"\n"+t.details()), maxGitHubMessage)
+	message := clip(strings.TrimSpace(t.message+"\n"+details), maxGitHubMessage)
 	return fmt.Sprintf("::%s %s::%s\n", severity, properties, githubMessageEscapes.Replace(message))
 }
 

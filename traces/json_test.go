@@ -19,7 +19,7 @@ func encoded(t *testing.T, d *Document) string {
 }
 
 func TestEncodeGolden(t *testing.T) {
-	golden(t, "document.json", []byte(encoded(t, document())))
+	golden(t, "document.json", []byte(encoded(t, documentOf(searches()...))))
 }
 
 // TestEncodeComplete checks that the file contains the whole document, and that it is printable
@@ -27,19 +27,19 @@ func TestEncodeGolden(t *testing.T) {
 func TestEncodeComplete(t *testing.T) {
 	tr := handmade()
 	tr.Meaning = "\x1b[31m \u202e \u009b \U000e0001 日本 \\u0041 <&>"
-	strange := &Document{Searches: []result.Search{{Spec: "\x00", FaultTrace: tr}}}
-	for _, want := range []*Document{document(), strange} {
+	strange := documentOf(result.Search{Spec: "\x00", FaultTrace: tr})
+	for _, want := range []*Document{documentOf(searches()...), strange} {
 		text := encoded(t, want)
 		for i, line := range strings.Split(text, "\n") {
 			if plain.Escape(line) != line {
 				t.Errorf("line %d is not plain: %q", i+1, line)
 			}
 		}
-		var got *Document
+		var got struct{ Searches []result.Search }
 		if err := json.Unmarshal([]byte(text), &got); err != nil {
 			t.Fatal(err)
 		}
-		if again := encoded(t, got); again != text {
+		if again := encoded(t, documentOf(got.Searches...)); again != text {
 			t.Errorf("got %s\nwant %s", again, text)
 		}
 	}

@@ -13,32 +13,17 @@ import (
 // diff.
 func writeVerdicts(w io.Writer, d *Document, _ Options) error {
 	var m markup
-	for _, search := range d.Searches {
-		writeSearch(&m, cmp.Or(search.Command, search.Spec), &search)
-	}
-	for _, l := range d.Bugs {
-		for _, b := range l.Bugs {
-			m.linef("%s", plain.Escape(b.ID+" "+string(b.Verdict)+" in "+listTitle(l)))
-			for _, search := range b.Searches {
-				writeSearch(&m, b.ID+" in scenario "+cmp.Or(search.Config.Scenario, "default"), &search)
-			}
+	for _, search := range d.Searches() {
+		m.linef("%s", plain.Escape(cmp.Or(search.Command, search.Spec)))
+		m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
+		if reason := endReason(&search); reason != "" {
+			m.linef("  incomplete: %s", plain.Escape(reason))
 		}
-		for _, search := range l.Sweep {
-			writeSearch(&m, cmp.Or(search.Command, search.Spec), &search)
+		for _, r := range search.Results {
+			m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
 		}
 	}
 	return write(w, m.String())
-}
-
-func writeSearch(m *markup, heading string, search *result.Search) {
-	m.linef("%s", plain.Escape(heading))
-	m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
-	if reason := endReason(search); reason != "" {
-		m.linef("  incomplete: %s", plain.Escape(reason))
-	}
-	for _, r := range search.Results {
-		m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
-	}
 }
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
@@ -58,40 +43,32 @@ func assumption(r *result.Result) string {
 	return ""
 }
 
-// verdictText returns a verdict with its qualifications.
-func verdictText(r *result.Result) string {
+// resultText returns a verdict with its qualifications, such as "violated, 5 steps".
+func resultText(r *result.Result) string {
 	text := string(r.Verdict)
 	if r.Vacuous {
 		text += " vacuously"
 	}
-	if assumed := assumption(r); assumed != "" {
-		text += ", " + assumed
+	if r.ReachedElsewhere {
+		text += ", but reachable in another scenario"
 	}
+	text = plain.Join(", ", text, assumption(r))
 	if r.Bound > 0 {
 		text += " (bounded: " + plain.Count(r.Bound, "state") + " cut)"
 	}
-	return text
-}
-
-// resultText returns the verdict in words, such as "violated, 5 steps".
-func resultText(r *result.Result) string {
-	text := verdictText(r)
 	if hasLength(r) {
-		steps := max(r.Steps, 0) // a search never sets a negative length, but callers can build any Result
-		text += ", " + plain.Count(steps, "step")
+		text += ", " + plain.Count(r.Steps, "step")
 	}
 	return text
 }
 
-func vacuousText(r *result.Result) string {
-	return r.Property + " holds vacuously: its antecedent is never true"
-}
-
-func verdictMark(v result.Verdict) span {
-	switch v {
-	case result.Holds, result.Reachable:
+func verdictMark(r *result.Result) span {
+	switch {
+	case r.ReachedElsewhere:
+		return span{faint, "-"}
+	case r.Holds():
 		return markSpan(markGood)
-	case result.Violated, result.Unreachable:
+	case r.Fails():
 		return markSpan(markBad)
 	}
 	return markSpan(markUnknown)
@@ -99,16 +76,14 @@ func verdictMark(v result.Verdict) span {
 
 // verdictCell returns the short form of a result for tables, such as "✗ 5".
 func verdictCell(r *result.Result) span {
-	cell := verdictMark(r.Verdict)
+	cell := verdictMark(r)
 	if hasLength(r) {
 		cell.text += " " + plain.Number(r.Steps)
 	}
 	if r.Vacuous {
 		cell.text += " vacuous"
 	}
-	if assumed := assumption(r); assumed != "" {
-		cell.text += " " + assumed
-	}
+	cell.text = plain.Join(" ", cell.text, assumption(r))
 	if r.Bound > 0 {
 		cell.text += " bounded"
 	}

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"mc/model"
-	"mc/traces"
+	"mc/model/result"
 )
 
 // buildMC builds the program mc from this checkout, once, and returns its path.
@@ -59,7 +59,7 @@ func counterexample(t *testing.T, e *model.Entry, on model.Selection, property s
 	t.Log("mc", strings.Join(args, " "))
 	file := filepath.Join(t.TempDir(), "result.json")
 	out := mc(t, append(args, "-o", "json="+file)...)
-	var d traces.Document
+	var d struct{ Searches []result.Search }
 	data, err := os.ReadFile(file)
 	if err == nil {
 		err = json.Unmarshal(data, &d)
