@@ -12,10 +12,6 @@ import (
 
 // This file has the texts for the lanes, arrows and faulty branches of a step.
 
-// namesLanes reports whether steps are printed with their lanes. A lane that the spec has not named only repeats
-// the action or its first argument.
-func namesLanes(t *result.Trace) bool { return t.Narrated() }
-
 // lanePrefix returns the lane of Steps[i] with a colon, or "" if the step has no sentence.
 func lanePrefix(t *result.Trace, i int) string {
 	if t.Steps[i].Text == "" {
