@@ -53,11 +53,3 @@ func messageTexts(t *result.Trace, i int) []string {
 	}
 	return append(received, sent...)
 }
-
-// faultyText returns the mark of a step that takes a faulty branch, such as "BUG HDDS-17573", or "".
-func faultyText(step *result.TraceStep) string {
-	if step.Faulty == nil {
-		return ""
-	}
-	return plain.Join(" ", "BUG", step.Faulty[0].Bug)
-}
