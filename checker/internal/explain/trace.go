@@ -34,7 +34,7 @@ func addTrace(r *result.Search, res *result.Result, mostSteps int) {
 	t := newTrace(r, b, mostSteps)
 	t.Property, t.Meaning, t.Kind = res.Property, res.Meaning, res.Kind
 	t.Verdict, t.Expected = res.Verdict, res.Expected
-	if res.Kind == machine.AlwaysPossible && (!r.Exhausted || r.Cut > 0 || r.Incomplete != "") {
+	if res.Kind == machine.AlwaysPossible && (!r.Exhausted || r.Second != nil && !r.Second.Exhausted || r.Cut > 0 || r.Incomplete != "") {
 		t.Shortest = false // a state with a path to one that was not expanded may be a dead end too
 	}
 	res.Trace = t

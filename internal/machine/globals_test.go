@@ -1,0 +1,98 @@
+package machine_test
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"mc/model"
+)
+
+// Each line that must be refused ends with a comment that says so, and names the case.
+
+var (
+	limit    uint8 = 3
+	settings struct{ Fixed bool }
+	table    [2]uint8
+	pointer  = new(int)
+)
+
+func emptySpec() *model.Spec[located] { return &model.Spec[located]{Init: []located{{}}} }
+
+func stickyBuild(c *model.Config) *model.Spec[located] {
+	if c.Fix("lower", "") {
+		limit = 2 // refused: named
+	}
+	return emptySpec()
+}
+
+func genericBuild[S any](*model.Config) *model.Spec[S] {
+	limit-- // refused: generic
+	return nil
+}
+
+func readSettings(c *model.Config) {
+	settings.Fixed = c.Fix("stop", "") // refused: helper
+}
+
+type builder struct{ fixed bool }
+
+func (b *builder) build(c *model.Config) *model.Spec[located] {
+	b.fixed = true
+	table[0] = 1 // refused: method
+	return emptySpec()
+}
+
+func TestPackageVariables(t *testing.T) {
+	source, err := os.ReadFile("globals_test.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	calls := 0
+	for name, build := range map[string]func(*model.Config) *model.Spec[located]{
+		"named": stickyBuild, "generic": genericBuild[located], "method": new(builder).build,
+		"helper": func(c *model.Config) *model.Spec[located] { readSettings(c); return emptySpec() },
+		"forms": func(*model.Config) *model.Spec[located] {
+			var local int
+			local, *pointer = 1, 2 // refused: forms
+			(table)[local] += 2    // refused: forms
+			os.Args = nil          // refused: forms
+			for limit = range 3 {  // refused: forms
+			}
+			_ = func() { limit++ } // refused: forms
+			return emptySpec()
+		},
+		"locals": func(c *model.Config) (spec *model.Spec[located]) {
+			limit, copied := limit, table
+			limit++
+			copied[0], _ = limit, c
+			for settings := range 2 {
+				settings++
+			}
+			calls++
+			spec = emptySpec()
+			return spec
+		},
+	} {
+		var got, want []string
+		for i, line := range strings.Split(string(source), "\n") {
+			if strings.HasSuffix(line, "// refused: "+name) {
+				want = append(want, strconv.Itoa(i+1))
+			}
+		}
+		_, err := model.Define(name, "", build).Machine(model.Selection{})
+		if refused, ok := errors.AsType[*model.SpecError](err); ok {
+			pattern := regexp.MustCompile(`internal/machine/globals_test.go:(\d+): build assigns to the package variable \w+.*local variable`)
+			for _, match := range pattern.FindAllStringSubmatch(refused.Error(), -1) {
+				got = append(got, match[1])
+			}
+		}
+		if !slices.Equal(got, want) || (err == nil) != (want == nil) {
+			t.Errorf("%s: got %v, want errors for the lines %v", name, err, want)
+		}
+	}
+}
