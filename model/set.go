@@ -5,7 +5,6 @@ import (
 	"iter"
 	"math/bits"
 	"slices"
-	"unsafe"
 )
 
 // unsigned is the storage of a Set: one bit for each possible member.
@@ -27,20 +26,17 @@ type Set[E integer, W unsigned] struct {
 
 // bit returns the mask of e, and panics if there is no room for it.
 func (s Set[E, W]) bit(e E) W {
-	if width := unsafe.Sizeof(s.bits) * 8; uint64(e) >= uint64(width) {
-		panic(memberError[E]{e, width})
+	if W(1)<<uint64(e) == 0 {
+		panic(memberError[E, W]{e})
 	}
 	return 1 << uint64(e)
 }
 
 // memberError is the panic of Set.bit, which would not be inlined if it made the text itself.
-type memberError[E any] struct {
-	member E
-	width  uintptr
-}
+type memberError[E any, W unsigned] struct{ member E }
 
-func (e memberError[E]) Error() string {
-	return fmt.Sprintf("set member %v: want 0 to %d", e.member, e.width-1)
+func (e memberError[E, W]) Error() string {
+	return fmt.Sprintf("set member %v: want 0 to %d", e.member, bits.Len64(uint64(^W(0)))-1)
 }
 
 // Has reports whether e is a member.

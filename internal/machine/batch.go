@@ -2,7 +2,6 @@ package machine
 
 import (
 	"slices"
-	"unsafe"
 )
 
 // Batch is a reusable list of successors. It grows as needed.
@@ -24,12 +23,6 @@ func (m *Machine) NewBatch(n int) *Batch {
 
 // Len returns the number of states.
 func (b *Batch) Len() int { return len(b.Labels) }
-
-// State returns the i-th state. It has Machine.StateBytes bytes and is aligned to 8
-// bytes. The slice is valid until the batch changes.
-func (b *Batch) State(i int) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(&b.words[i*b.stride])), b.stride*wordBytes)
-}
 
 // Words returns all states as one slice of words. It is valid until the batch changes.
 func (b *Batch) Words() []uint64 { return b.words[:len(b.Labels)*b.stride] }

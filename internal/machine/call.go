@@ -2,7 +2,6 @@ package machine
 
 import (
 	"time"
-	"unsafe"
 )
 
 // Call is a call of a spec's function that has not returned.
@@ -25,8 +24,6 @@ const (
 	CallView                     // Spec.View
 	CallRename                   // a renaming of symmetric members
 )
-
-const lastCallKind = CallRename
 
 // Where returns the name of the called function for Fault.Where.
 func (m *Machine) Where(c *Call) string {
@@ -70,64 +67,54 @@ const (
 	WhereRename = "renaming"
 )
 
-// callRecord describes a worker's current call of the spec, so that a panic or a hang can be attributed. In memory it
-// is followed by the state passed to the function and, for a step invariant, the successor.
+// callRecord describes a worker's current call of the spec, so that a panic or a hang can be attributed.
 type callRecord struct {
 	turn  uint64 // odd while a function of the spec runs
 	kind  CallKind
-	index uint32 // the label or property
+	index Label // or the index of a property
 }
-
-const recordWords = int(unsafe.Sizeof(callRecord{}) / wordBytes)
 
 // begin records the start of a call. Expanding a state is a single call that only
 // updates the label. This costs one store, since no other core reads the record.
 func (c *callRecord) begin(kind CallKind, index int) {
 	c.turn++
-	c.kind, c.index = kind, uint32(index)
+	c.kind, c.index = kind, Label(index)
 }
 
 // end records that the call has returned.
 func (c *callRecord) end() { c.turn++ }
 
-// recordSize returns the size in words of a worker's record: a callRecord and two states. It is rounded up to pairs
-// of cache lines, because some processors fetch both lines of a pair.
-func (m *Machine) recordSize() int {
-	const pairWords = 16
-	words := recordWords + 2*m.StateBytes/wordBytes
-	return (words + pairWords - 1) / pairWords * pairWords
-}
-
-// callIn returns the call in a record, or nil. It is marked norace because the worker
-// may be stuck on another goroutine and never synchronize again.
+// Calling returns the call into the spec's code that has not returned yet, or nil. It may be called from any goroutine.
+// The result may be outdated if the worker is running. It is marked norace because the worker may be stuck on another
+// goroutine and never synchronize again.
 //
 //go:norace
-func (m *Machine) callIn(record []uint64) *Call {
-	r := (*callRecord)(unsafe.Pointer(&record[0]))
+func (w *Worker) Calling() *Call {
+	m, r := w.Machine, w.call
 	c := &Call{Kind: r.kind}
 	switch {
 	case r.turn%2 == 0:
 		return nil
 	case r.kind == CallStep && int(r.index) < m.Instances:
-		c.Label = Label(r.index)
+		c.Label = r.index
 	case r.kind == CallProperty && int(r.index) < len(m.Properties):
 		c.Property = int(r.index)
-	case r.kind == CallStep, r.kind == CallProperty, r.kind > lastCallKind:
-		return nil // the index or kind is out of range: the worker is just writing the record
+	case r.kind == CallStep, r.kind == CallProperty:
+		return nil // the index is out of range: the worker is just writing the record
 	}
-	state := make([]uint64, m.StateBytes/wordBytes)
+	state := make([]uint64, len(w.from))
 	for i := range state { // unlike copy, a loop is hidden from the race detector
-		state[i] = record[recordWords+i]
+		state[i] = w.from[i]
 	}
-	c.State = m.stateAt(unsafe.Pointer(&state[0]))
+	c.State = m.Clone(Bytes(state))
 	return c
 }
 
-// progress implements Worker.Progress. It is marked norace because the worker writes the record without locks.
+// Progress returns a number that changes whenever a call into the spec's code returns, and whether there is a current
+// call. It may be called from any goroutine. It is marked norace because the worker writes the record without locks.
 //
 //go:norace
-func progress(record []uint64) (number uint64, calling bool) {
-	r := (*callRecord)(unsafe.Pointer(&record[0]))
+func (w *Worker) Progress() (number uint64, calling bool) {
 	// During an expansion, only index advances.
-	return r.turn<<32 | uint64(r.index), r.turn%2 == 1
+	return w.call.turn<<32 | uint64(w.call.index), w.call.turn%2 == 1
 }

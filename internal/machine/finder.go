@@ -3,7 +3,6 @@ package machine
 import (
 	"fmt"
 	"sync"
-	"unsafe"
 )
 
 // stepFinder finds the steps between two states, for properties that depend on them.
@@ -69,17 +68,17 @@ func (m *Machine) limitToActions(p *Property) error {
 		}
 	}
 	finders := findersOf(m.Only(func(action string) bool { return actions[action] }))
-	labelOf := func(s, t unsafe.Pointer) int {
+	labelOf := func(s, t StatePtr) int {
 		f := finders.Get().(*stepFinder)
-		copy(f.from, unsafe.Slice((*byte)(s), m.StateBytes))
-		copy(f.to, unsafe.Slice((*byte)(t), m.StateBytes))
+		copy(f.from, bytesAt(s, m.StateBytes))
+		copy(f.to, bytesAt(t, m.StateBytes))
 		l := f.step(selectedLabels)
 		finders.Put(f)
 		return l
 	}
 	holds := p.Step
 	p.labels, p.labelOf = selectedLabels, labelOf
-	p.Step = func(s, t unsafe.Pointer) bool { return labelOf(s, t) == noLabel || holds(s, t) }
+	p.Step = func(s, t StatePtr) bool { return labelOf(s, t) == noLabel || holds(s, t) }
 	return nil
 }
 
@@ -95,7 +94,7 @@ func (p *Property) RelabelLastStep(b *Behaviour) {
 	// labelOf runs the actions again, which can panic only if the spec is not deterministic. Then b keeps its label.
 	defer func() { _ = recover() }()
 	n := b.Steps()
-	from, to := Pointer(Words(b.States[n-1])), Pointer(Words(b.States[n]))
+	from, to := StatePtr(&b.States[n-1][0]), StatePtr(&b.States[n][0])
 	if l := p.labelOf(from, to); l != noLabel {
 		b.Labels[n-1] = Label(l)
 	}

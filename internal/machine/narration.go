@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"unsafe"
 )
 
 // Narration is what the effect of a step says about itself, with the functions of package story.
@@ -54,13 +53,13 @@ var (
 var Narrating int32
 
 // NarrationAt returns the narration in progress whose state contains the address, or nil.
-func NarrationAt(address unsafe.Pointer) *Narration {
+func NarrationAt(address StatePtr) *Narration {
 	all := narrations.Load()
 	if all == nil {
 		return nil
 	}
 	for _, n := range *all {
-		if offset := uintptr(address) - uintptr(unsafe.Pointer(&n.state[0])); offset < uintptr(len(n.state)) {
+		if offset := uintptr(address) - uintptr(StatePtr(&n.state[0])); offset < uintptr(len(n.state)) {
 			return n
 		}
 	}
@@ -98,7 +97,7 @@ func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) 
 			fault = FaultOf(r, "story.Say")
 		}
 	}()
-	m.Actions[action].Apply(Pointer(Words(n.state)), at)
+	m.Actions[action].Apply(StatePtr(&n.state[0]), at)
 	if !bytes.Equal(m.Clone(n.state), t) {
 		return Narration{}, nil
 	}

@@ -15,7 +15,7 @@ func (w *Worker) Normalize(state []byte) (fault *Fault) {
 	w.call.begin(CallView, 0)
 	w.load(state) // stays as it is, for Calling
 	copyWords(w.next, w.from)
-	view(Pointer(w.next))
+	view(StatePtr(&w.next[0]))
 	w.call.end()
 	w.Machine.ClearPadding(w.next)
 	copyWords(Words(state), w.next)

@@ -71,7 +71,7 @@ func integersOf(t reflect.Type, offset uintptr, yield func(StateField)) {
 // works for any byte order.
 func wordOf(f StateField) integerWord {
 	word, bit := make([]uint64, 1), uint64(1)<<(f.Type.Bits()-1)
-	value := (&StateField{Offset: f.Offset % wordBytes, Type: f.Type}).Value(Bytes(word))
+	value := valueAt(f.Type, Bytes(word), f.Offset%wordBytes)
 	value.Set(reflect.ValueOf(bit).Convert(f.Type))
 	if value.CanInt() {
 		return integerWord{word: int(f.Offset / wordBytes), signed: word[0]}

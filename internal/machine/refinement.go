@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"unsafe"
 
 	"mc/internal/machine/temporal"
 )
@@ -15,13 +14,13 @@ import (
 type Refinement struct {
 	Abstract *Machine // without Init
 	// mapping writes the abstract state for s to a, which is zero.
-	mapping func(s, a unsafe.Pointer)
+	mapping func(s, a StatePtr)
 	finders *sync.Pool
 }
 
 // NewRefinement returns a refinement of the abstract spec. The mapping writes the abstract state for s to a. It
 // returns an error if that spec is invalid, or has fairness conditions that mc cannot check.
-func NewRefinement(abstract *Spec, mapping func(s, a unsafe.Pointer)) (*Refinement, error) {
+func NewRefinement(abstract *Spec, mapping func(s, a StatePtr)) (*Refinement, error) {
 	m, err := newMachine(abstract, Configuration{}, true)
 	if err != nil {
 		return nil, err
@@ -47,11 +46,11 @@ func (r *Refinement) Fairness() (all []Property) {
 		for _, l := range c.Labels {
 			labels[l] = true
 		}
-		disabled := temporal.Now(func(s unsafe.Pointer) bool { return !r.enabled(labels, s) })
+		disabled := temporal.Now(func(s StatePtr) bool { return !r.enabled(labels, s) })
 		p := Property{
 			Name: NamePart(c.Subject), Doc: c.Name + " of the abstract spec", Violated: "it breaks " + c.Name + " of the abstract spec",
 			Kind: AlwaysEventually, Formula: disabled.Eventually().Always(),
-			FairnessOf: r, Step: func(s, t unsafe.Pointer) bool { return !r.takes(labels, s, t) },
+			FairnessOf: r, Step: func(s, t StatePtr) bool { return !r.takes(labels, s, t) },
 		}
 		if c.Strength == Strong {
 			p.Kind, p.Formula = EventuallyAlways, disabled.Always().Eventually()
@@ -62,7 +61,7 @@ func (r *Refinement) Fairness() (all []Property) {
 }
 
 // enabled reports whether one of the selected labels changes the abstract state for s.
-func (r *Refinement) enabled(selected []bool, s unsafe.Pointer) (enabled bool) {
+func (r *Refinement) enabled(selected []bool, s StatePtr) (enabled bool) {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)
 	f.expand()
@@ -74,7 +73,7 @@ func (r *Refinement) enabled(selected []bool, s unsafe.Pointer) (enabled bool) {
 }
 
 // takes reports whether the step from s to t changes the abstract state as one of the selected labels does.
-func (r *Refinement) takes(selected []bool, s, t unsafe.Pointer) bool {
+func (r *Refinement) takes(selected []bool, s, t StatePtr) bool {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)
 	r.mapTo(t, f.to)
@@ -84,15 +83,15 @@ func (r *Refinement) takes(selected []bool, s, t unsafe.Pointer) bool {
 }
 
 // mapTo writes the abstract state for s to a.
-func (r *Refinement) mapTo(s unsafe.Pointer, a []byte) {
+func (r *Refinement) mapTo(s StatePtr, a []byte) {
 	clear(a)
-	r.mapping(s, unsafe.Pointer(unsafe.SliceData(a)))
+	r.mapping(s, StatePtr(&a[0]))
 	r.Abstract.ClearPadding(Words(a))
 }
 
 // allowsStep reports whether the step from s to t changes nothing in the abstract state or is a step
 // of the abstract machine. It panics with a *Fault if the abstract machine has one.
-func (r *Refinement) allowsStep(s, t unsafe.Pointer) bool {
+func (r *Refinement) allowsStep(s, t StatePtr) bool {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)
 	r.mapTo(t, f.to)
@@ -107,7 +106,7 @@ func (r *Refinement) allowsInitial(s []byte) bool {
 	f := r.finders.Get().(*stepFinder)
 	defer r.finders.Put(f)
 	mapped := f.from
-	r.mapTo(unsafe.Pointer(unsafe.SliceData(s)), mapped)
+	r.mapTo(StatePtr(&s[0]), mapped)
 	return r.Abstract.isInitial(mapped)
 }
 
@@ -131,8 +130,8 @@ func (m *Machine) setRefinementPredicate(p *Property) {
 		}
 	}
 	p.Kind, p.Step, p.Violated = Invariant, nil, "the initial state is not one of the abstract spec"
-	p.P = func(s unsafe.Pointer) bool {
-		state := unsafe.Slice((*byte)(s), m.StateBytes)
+	p.P = func(s StatePtr) bool {
+		state := bytesAt(s, m.StateBytes)
 		if m.isInitial(state) {
 			return r.allowsInitial(state)
 		}

@@ -1,8 +1,7 @@
 package machine
 
 import (
-	"unsafe"
-
+	"mc/internal/machine/memory"
 	"mc/internal/machine/temporal"
 )
 
@@ -10,23 +9,20 @@ import (
 // bytes, aligned to 8 bytes. Errors in the spec's functions, including panics, are
 // returned as a Fault.
 type Worker struct {
-	_       [64]byte // keeps other cores' data off this cache line
+	_       memory.Padding // keeps other cores' data off this cache line
 	Machine *Machine
-	// record describes the current call. It is followed in memory by from and next, the
-	// states that are passed to the spec's functions. Only step invariants and the view use next.
-	record    []uint64
-	from      []uint64
-	next      []uint64
-	step      []uint64 // result of Step
-	call      *callRecord
-	expansion Expansion // passed to the actions
-	actions   []activeAction
-	_         [64]byte
+	call    callRecord
+	// from and next are the states that are passed to the spec's functions. Only step invariants and the view use next.
+	from, next []uint64
+	step       []uint64  // result of Step
+	expansion  Expansion // passed to the actions
+	actions    []activeAction
+	_          memory.Padding
 }
 
 // Expansion collects the successors of a state. The actions of a spec write to it.
 type Expansion struct {
-	From unsafe.Pointer // the state; read-only
+	From StatePtr // the state; read-only
 	// Instance is where an action stores the label of the instance that it evaluates
 	// next. This is no method, since it would not be inlined in the package of a spec.
 	Instance *Label
@@ -34,7 +30,7 @@ type Expansion struct {
 	// labels and states are the memory of the batch that receives the successors. count is
 	// its number of states, including the new ones.
 	labels     []Label
-	states     unsafe.Pointer
+	states     StatePtr
 	count      int
 	stateBytes int
 }
@@ -47,13 +43,13 @@ type activeAction struct {
 
 // NewWorker returns a new worker for one goroutine.
 func (m *Machine) NewWorker() *Worker {
+	// Other workers must not share a pair of cache lines with these states: some processors fetch both lines of a pair.
+	const pairWords = 16
 	words := m.StateBytes / wordBytes
-	w := &Worker{Machine: m, step: make([]uint64, words), record: make([]uint64, m.recordSize())}
-	states := w.record[recordWords:]
-	w.from, w.next = states[:words:words], states[words:2*words:2*words]
-	w.call = (*callRecord)(Pointer(w.record))
+	states := make([]uint64, (2*words+pairWords-1)/pairWords*pairWords)
+	w := &Worker{Machine: m, from: states[:words:words], next: states[words : 2*words : 2*words], step: make([]uint64, words)}
 	// Actions store their labels directly in the callRecord.
-	w.expansion = Expansion{From: Pointer(w.from), Instance: (*Label)(&w.call.index), stateBytes: m.StateBytes}
+	w.expansion = Expansion{From: StatePtr(&w.from[0]), Instance: &w.call.index, stateBytes: m.StateBytes}
 	for i := range m.Actions {
 		if a := &m.Actions[i]; !a.Excluded {
 			w.actions = append(w.actions, activeAction{a.Expand, a.First})
@@ -64,15 +60,6 @@ func (m *Machine) NewWorker() *Worker {
 
 // load copies a state to where the spec's functions read it.
 func (w *Worker) load(state []byte) { copyWords(w.from, Words(state)) }
-
-// Next adds a successor with the label in x.Instance, and returns its memory. The calling action copies x.From there
-// and changes the copy.
-func (x *Expansion) Next() unsafe.Pointer {
-	n := x.count
-	x.labels[n] = *x.Instance // panics if the batch is full: see Worker.Expand
-	x.count++
-	return unsafe.Add(x.states, n*x.stateBytes)
-}
 
 // Expand appends all successors of state to out, in the order of their labels.
 // Successors equal to state are included. If it returns a fault, it has appended
@@ -103,7 +90,7 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	w.call.begin(CallStep, 0)
 	w.load(state)
 	// The actions write successors and labels directly into the free room of out, and count them in x.count.
-	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], Pointer(out.words), first
+	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], firstWord(out.words), first
 	for i := range w.actions {
 		a := &w.actions[i]
 		a.expand(x, a.first)
@@ -131,7 +118,7 @@ func (w *Worker) findWriter(state []byte) *Fault {
 		for n := range a.Instances {
 			w.call.begin(CallStep, int(a.First)+n)
 			w.load(state)
-			a.Enabled(Pointer(w.from), a.argIndices(n))
+			a.Enabled(StatePtr(&w.from[0]), a.argIndices(n))
 			w.call.end()
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
@@ -171,7 +158,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 		return nil, guardFalse, nil
 	}
 	copyWords(w.step, w.from)
-	a.Apply(Pointer(w.step), at)
+	a.Apply(StatePtr(&w.step[0]), at)
 	w.call.end()
 	w.Machine.ClearPadding(w.step)
 	return Bytes(w.step), nil, nil
@@ -198,7 +185,7 @@ func (w *Worker) Terminal(state []byte) (bool, *Fault) {
 }
 
 // evaluate evaluates a predicate of the spec, or returns missing if f is nil.
-func (w *Worker) evaluate(kind CallKind, f func(unsafe.Pointer) bool, missing bool, state []byte) (yes bool, fault *Fault) {
+func (w *Worker) evaluate(kind CallKind, f func(StatePtr) bool, missing bool, state []byte) (yes bool, fault *Fault) {
 	if f == nil {
 		return missing, nil
 	}
@@ -226,7 +213,7 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 	w.call.begin(CallProperty, 0)
 	w.load(state)
 	for i, n := range properties {
-		w.call.index = uint32(n)
+		w.call.index = Label(n)
 		p := &w.Machine.Properties[n]
 		matches := p.P(w.expansion.From) == (p.Kind == Witness) // a witness is true, or an invariant is false
 		if !equalWords(w.from, Words(state)) {
@@ -252,7 +239,7 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 		state := Words(b.State(rest[0]))
 		copyWords(w.from, state)
 		for _, n := range properties {
-			w.call.index = uint32(n)
+			w.call.index = Label(n)
 			p := &w.Machine.Properties[n]
 			reportIf := p.Kind == Witness
 			if p.P(w.expansion.From) == reportIf {
@@ -277,8 +264,8 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 	w.load(from)
 	copyWords(w.next, Words(to))
 	for i, n := range properties {
-		w.call.index = uint32(n)
-		holds := w.Machine.Properties[n].Step(w.expansion.From, Pointer(w.next))
+		w.call.index = Label(n)
+		holds := w.Machine.Properties[n].Step(w.expansion.From, StatePtr(&w.next[0]))
 		if !equalWords(w.from, Words(from)) || !equalWords(w.next, Words(to)) {
 			w.call.end()
 			return -1, w.Machine.FaultIn(&Call{Kind: CallProperty, Property: n}, Writes, "")
@@ -306,8 +293,8 @@ steps:
 		to := Words(b.State(i))
 		copyWords(w.next, to)
 		for _, n := range properties {
-			w.call.index = uint32(n)
-			if !w.Machine.Properties[n].Step(w.expansion.From, Pointer(w.next)) {
+			w.call.index = Label(n)
+			if !w.Machine.Properties[n].Step(w.expansion.From, StatePtr(&w.next[0])) {
 				break steps
 			}
 		}
@@ -345,15 +332,6 @@ func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *F
 	w.call.end()
 	return v, w.writeFault(CallProperty, property, state)
 }
-
-// Calling returns the call into the spec's code that has not returned yet, or nil. It
-// may be called from any goroutine. The result may be outdated if the worker is
-// running.
-func (w *Worker) Calling() *Call { return w.Machine.callIn(w.record) }
-
-// Progress returns a number that changes whenever a call into the spec's code returns,
-// and whether there is a current call. It may be called from any goroutine.
-func (w *Worker) Progress() (number uint64, calling bool) { return progress(w.record) }
 
 // recoverFault turns a panic of the current call into a fault. It does not recover from
 // runtime.Goexit: the goroutine ends, and Calling still returns the call.

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unsafe"
 
 	"mc/checker/internal/seen"
 	"mc/internal/machine"
@@ -129,7 +128,7 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 		return old.label
 	}
 	place := &s.places[class]
-	element := place.action.ElementBytes(unsafe.Pointer(&state[0]), place.arguments)
+	element := place.action.ElementBytes(machine.StatePtr(&state[0]), place.arguments)
 	cached := place.slot(element)
 	if cached.label == 0 || cached.element != string(element) {
 		*cached = cacheEntry{string(element), s.labelOf(s.g.m.Move(state, old.label))}

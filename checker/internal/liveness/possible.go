@@ -2,7 +2,6 @@ package liveness
 
 import (
 	"context"
-	"unsafe"
 
 	"mc/internal/machine"
 	"mc/internal/machine/temporal"
@@ -13,7 +12,7 @@ import (
 var errPossibleBeyond = machine.BoundError("some state has no path to its goal within the bound")
 
 // avoids is the monitor for "always possible", whose nodes are the states in which the predicate is false.
-var avoids, _ = temporal.NewMonitor(temporal.Now(func(unsafe.Pointer) bool { return true }).Eventually().Always())
+var avoids, _ = temporal.NewMonitor(temporal.Now(func(machine.StatePtr) bool { return true }).Eventually().Always())
 
 // deadEnds returns the components from which no path leads to a state with the predicate of p, in CTL's terms those
 // without EF p. undecided reports whether some expanded state has no such path in the graph, but one to a state that

@@ -12,7 +12,6 @@ package symmetry
 
 import (
 	"slices"
-	"unsafe"
 
 	"mc/internal/machine"
 	"mc/internal/machine/memory"
@@ -32,17 +31,17 @@ type Canonizer struct {
 	worker     *machine.Worker
 	m          *machine.Machine
 	sets       []machine.Symmetry
-	renamers   []func(s unsafe.Pointer, to *[machine.MaxMembers]uint8) // by set: the spec's function
-	best       []uint64                                                // the smallest renaming so far
-	work       []uint64                                                // the renaming that is being tried
-	unsorted   []uint64                                                // scratch for sort
-	rotated    []byte                                                  // scratch for CheckRotations
-	keys       [][machine.MaxMembers]uint64                            // by set and place, ascending
-	runs       []run                                                   // those whose order matters
-	groupOf    [][machine.MaxMembers]uint8                             // by set and place: the group of equivalent members
-	renamingOf [][machine.MaxMembers]uint8                             // by set: the renaming to apply
-	tried      int                                                     // orders tried for the current state
-	stop       func(tried int) bool                                    // called after every triesPerStop orders, if not nil
+	renamers   []func(s machine.StatePtr, to *[machine.MaxMembers]uint8) // by set: the spec's function
+	best       []uint64                                                  // the smallest renaming so far
+	work       []uint64                                                  // the renaming that is being tried
+	unsorted   []uint64                                                  // scratch for sort
+	rotated    []byte                                                    // scratch for CheckRotations
+	keys       [][machine.MaxMembers]uint64                              // by set and place, ascending
+	runs       []run                                                     // those whose order matters
+	groupOf    [][machine.MaxMembers]uint8                               // by set and place: the group of equivalent members
+	renamingOf [][machine.MaxMembers]uint8                               // by set: the renaming to apply
+	tried      int                                                       // orders tried for the current state
+	stop       func(tried int) bool                                      // called after every triesPerStop orders, if not nil
 
 	sortKeys *sortKeys // nil before the first state
 	current  int       // the set whose function was called last
@@ -82,7 +81,7 @@ var identity = func() (to [machine.MaxMembers]uint8) {
 // rename applies the renaming c.renamingOf[set] to the members of a set in a state.
 func (c *Canonizer) rename(set int, words []uint64) {
 	c.current = set // so that protect can name the set if the spec's function panics
-	c.renamers[set](machine.Pointer(words), &c.renamingOf[set])
+	c.renamers[set](machine.StatePtr(&words[0]), &c.renamingOf[set])
 	c.m.ClearPadding(words)
 }
 

@@ -1,6 +1,6 @@
 package temporal
 
-import "unsafe"
+import "reflect"
 
 // Automaton is a deterministic automaton for each case of a monitor. It creates only the states that its caller
 // reaches, and is not safe for concurrent use.
@@ -65,7 +65,7 @@ func (m *Monitor) NewAutomaton() *Automaton {
 // Bytes estimates the memory of a.
 func (a *Automaton) Bytes() int64 {
 	const copies = 6 // in the slice and the map, which both grow by doubling, and as garbage
-	return int64(len(a.states))*copies*int64(unsafe.Sizeof(decision{})) + int64(len(a.cache))*int64(unsafe.Sizeof(cached{}))
+	return int64(len(a.states))*copies*int64(reflect.TypeFor[decision]().Size()) + int64(len(a.cache))*int64(reflect.TypeFor[cached]().Size())
 }
 
 // Begin returns the state of each case after an initial state with the values v.

@@ -6,14 +6,12 @@
 // cases, the disjuncts of a violation, and follow them with an [Automaton].
 package temporal
 
-import (
-	"unsafe"
-)
+import "mc/internal/machine/memory"
 
 // Formula is a temporal formula in which only predicates are negated.
 type Formula struct {
 	op        operator
-	predicate *func(s unsafe.Pointer) bool // the predicate of now and notNow
+	predicate *func(s memory.StatePtr) bool // the predicate of now and notNow
 	parts     []*Formula
 	depth     int // of a predicate in the negation that a monitor makes for itself: the number of operators around it
 }
@@ -34,7 +32,7 @@ var dual = [...]operator{now: notNow, notNow: now, and: or, or: and, always: eve
 
 // Now returns the formula that p is true in the first state. Formulas made by different calls of Now
 // have different predicates, even if p is the same.
-func Now(p func(s unsafe.Pointer) bool) *Formula { return &Formula{op: now, predicate: &p} }
+func Now(p func(s memory.StatePtr) bool) *Formula { return &Formula{op: now, predicate: &p} }
 
 // Not returns the negation of f.
 func (f *Formula) Not() *Formula {

@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"unsafe"
+
+	"mc/internal/machine/memory"
 )
 
 // Values has a bit for each predicate of a formula. It is set if the predicate is true.
@@ -22,7 +23,7 @@ const limit = 64
 
 // Monitor recognizes the behaviours that violate a formula. It is safe for concurrent use.
 type Monitor struct {
-	Predicates []func(s unsafe.Pointer) bool
+	Predicates []func(s memory.StatePtr) bool
 	Initially  bool // whether a violation begins in the initial state, and not in any
 	// Simple is set if a violation leaves no choice and nothing to remember: it is a conjunction of conditions on its
 	// first state, on all its states, and on infinitely many. Then Begins, Continues and Broken recognize it.
@@ -33,7 +34,7 @@ type Monitor struct {
 	Promises int
 
 	violation      *Formula // true of the behaviour from the state where the violation begins
-	predicateIndex map[*func(s unsafe.Pointer) bool]int
+	predicateIndex map[*func(s memory.StatePtr) bool]int
 	first          *term   // violation, compiled
 	cases          []*term // the formula is violated if one of these is true in the initial state
 	duties         int     // in first and all cases
@@ -57,7 +58,7 @@ type term struct {
 
 // NewMonitor returns a monitor for f. It returns an error if f has more than 64 predicates or duties.
 func NewMonitor(f *Formula) (*Monitor, error) {
-	m := &Monitor{violation: f.Not(), predicateIndex: map[*func(unsafe.Pointer) bool]int{}}
+	m := &Monitor{violation: f.Not(), predicateIndex: map[*func(memory.StatePtr) bool]int{}}
 	whole := m.violation
 	whole.setDepth(0)
 	switch {

@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"unsafe"
 
+	"mc/internal/machine/memory"
 	"mc/internal/test/testenv"
 )
 
@@ -29,7 +29,7 @@ func randomFormula(r *rand.Rand, predicates []*Formula, depth int) *Formula {
 
 func predicates(n int) (all []*Formula) {
 	for range n {
-		all = append(all, Now(func(unsafe.Pointer) bool { panic("not called") }))
+		all = append(all, Now(func(memory.StatePtr) bool { panic("not called") }))
 	}
 	return all
 }
