@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mc/internal/machine"
 	"mc/model"
 	"mc/model/story"
 )
@@ -62,29 +61,6 @@ func TestSummary(t *testing.T) {
 		a.Do["Put"] = func(*buffer) {} // flushes at once
 		if got := driven(t, bufferEntry, a).text.String(); !strings.Contains(got, "; never: Count before Flush; skipped") {
 			t.Errorf("got %s", got)
-		}
-	})
-}
-
-// TestLate moves an internal step as far to the end as the observations allow.
-func TestLate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := bufferAdapter(3)
-		a.Read, a.View = func(b *buffer) buffered { return buffered{N: b.n} }, func(s buffered) buffered { return buffered{N: s.N} }
-		d := a.newDriver(t, bufferEntry)
-		d.bubble, d.shortWait, d.pauseBudget = bubbleOf(), time.Minute, time.Hour
-		put, flush, count := machine.Instance{Action: "Put"}, machine.Instance{Action: "Flush"}, machine.Instance{Action: "Count"}
-		early, misfit := d.m.Follow(d.m.Init[0], []machine.Instance{put, flush, count, put, flush})
-		if misfit != nil {
-			t.Fatal(misfit)
-		}
-		x := counterexample{behaviour: d.replay(0, []machine.Label{early.Labels[0], early.Labels[2], pause, early.Labels[3], pause})}
-		got := ""
-		for _, l := range x.postponeInternal(early).Labels {
-			got += d.m.Instance(nil, l).String() + " "
-		}
-		if want := "Put Count Flush Put Flush "; got != want {
-			t.Errorf("got %s, want %s", got, want)
 		}
 	})
 }

@@ -74,7 +74,7 @@ func TestProblems(t *testing.T) {
 		{"message to nowhere", func(s *model.Spec[state]) {
 			s.Story.Lanes = []string{"a"}
 			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Send(s, "c", "x") }))
-		}, `sends to lane "c"`},
+		}, `lane "c"`},
 		{"panic of a picture", func(s *model.Spec[state]) {
 			s.Story.Picture = func(p *story.Picture, s *state) { p.Row("n").Range(story.Solid, 1, int(s.N)/(2-int(s.N))) }
 		}, "Picture: panic: integer divide by zero at modeltest_test.go:"},

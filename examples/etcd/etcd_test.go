@@ -3,7 +3,7 @@ package etcd
 
 import (
 	"bytes"
-	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,9 +14,9 @@ import (
 
 	_ "github.com/anishathalye/porcupine" // for its test data
 
-	"mc/internal/conformance"
 	"mc/model"
 	"mc/model/record"
+	"mc/modeltest"
 )
 
 type Value int8
@@ -79,11 +79,16 @@ func recorded(log string) *bytes.Buffer {
 	return &out
 }
 
+// verdict keeps the failure of a test that is expected to fail.
+type verdict struct {
+	testing.TB
+	failure string
+}
+
+func (v *verdict) Fatal(args ...any) { v.failure = fmt.Sprint(args...) }
+func (*verdict) Logf(string, ...any) {}
+
 func TestTraces(t *testing.T) {
-	m, err := register.Machine(model.Selection{})
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -100,9 +105,11 @@ func TestTraces(t *testing.T) {
 			t.Fatal(err)
 		}
 		number := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "etcd_"), ".log")
-		_, err = conformance.ValidateTrace(m, nil, recorded(string(log)))
-		if no := new(conformance.Rejection); err != nil && !errors.As(err, &no) || (err == nil) != slices.Contains(right, number) {
-			t.Errorf("%s: got %v", number, err)
+		got := &verdict{TB: t}
+		modeltest.Accepts(got, register, model.Selection{}, recorded(string(log)))
+		if linearizable := slices.Contains(right, number); linearizable != (got.failure == "") ||
+			!linearizable && !strings.Contains(got.failure, "register does not allow") {
+			t.Errorf("%s: got %q, want linearizable %v", number, got.failure, linearizable)
 		}
 	}
 }
