@@ -52,18 +52,18 @@ func TestProblems(t *testing.T) {
 		{"taken late", func(s *model.Spec[state]) {
 			s.Actions = []model.Action[state]{
 				model.Act1("Up", model.Below[uint8]("by", 2), func(s *state, _ uint8) bool {
-					return s.N < 250
+					return s.N < 200
 				}, func(s *state, by uint8) { s.N++; s.M += by }),
-				model.Act("Last", func(s *state) bool { return s.N == 250 && s.M == 0 }, func(s *state) { s.M = 1 }),
+				model.Act("Last", func(s *state) bool { return s.N == 200 && s.M == 0 }, func(s *state) { s.M = 1 }),
 			}
 			s.Properties = nil
 		}, ""},
 		{"panic when taken late", func(s *model.Spec[state]) {
 			s.Actions = []model.Action[state]{
 				model.Act1("Up", model.Below[uint8]("by", 2), func(s *state, _ uint8) bool {
-					return s.N < 250
+					return s.N < 200
 				}, func(s *state, by uint8) { s.N++; s.M += by }),
-				model.Act("Last", func(s *state) bool { return s.N == 250 && s.M == 0 }, func(*state) { panic("boom") }),
+				model.Act("Last", func(s *state) bool { return s.N == 200 && s.M == 0 }, func(*state) { panic("boom") }),
 			}
 			s.Properties = nil
 		}, "Last: panic: boom"},

@@ -55,57 +55,6 @@ type RecordField struct {
 
 func (f RecordField) String() string { return f.Name + ": " + f.Text }
 
-// RecordFields returns the fields that [Text] prints for a record, and nil for other values.
-func RecordFields(value any) []RecordField {
-	t := reflect.TypeOf(value)
-	if t == nil || t.Kind() != reflect.Struct || t.Implements(stringer) {
-		return nil
-	}
-	return appendFields(nil, t, "", Addressable(value))
-}
-
-// PrintsAs reports whether text is the [Text] of a value. For a record, also in a collection, it may leave out fields that
-// are zero.
-func PrintsAs(value any, text string) bool {
-	rest, ok := cutValue(value, text)
-	return ok && rest == ""
-}
-
-// cutValue is like PrintsAs for the beginning of text, and returns the rest.
-func cutValue(value any, text string) (rest string, ok bool) {
-	full := Text(value)
-	if fields := RecordFields(value); fields != nil {
-		return cutRecord(fields, text)
-	}
-	for _, e := range Elements(Addressable(value)) {
-		var before string // a bracket or a comma
-		before, full, _ = strings.Cut(full, Text(e))
-		if text, ok = strings.CutPrefix(text, before); ok {
-			text, ok = cutValue(e, text)
-		}
-		if !ok {
-			return "", false
-		}
-	}
-	return strings.CutPrefix(text, full)
-}
-
-func cutRecord(fields []RecordField, text string) (rest string, ok bool) {
-	if rest, ok = strings.CutPrefix(text, "{"); !ok {
-		return "", false
-	}
-	separator := ""
-	for _, f := range fields {
-		after, has := strings.CutPrefix(rest, separator+f.String())
-		if has && (strings.HasPrefix(after, "}") || strings.HasPrefix(after, ", ")) {
-			rest, separator = after, ", "
-		} else if !f.Zero {
-			return "", false
-		}
-	}
-	return strings.CutPrefix(rest, "}")
-}
-
 // appendFields appends the fields of v, which is a struct of the type outer, or is embedded in one under
 // the given path. Embedded fields have their path only if their name alone is ambiguous.
 func appendFields(fields []RecordField, outer reflect.Type, path string, v reflect.Value) []RecordField {

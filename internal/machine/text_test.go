@@ -19,14 +19,6 @@ func TestZeroIdentifiersArePrinted(t *testing.T) {
 	if got, want := machine.Text(vote{Voter: 1}), "{Voter: 1, Candidate: 0, Term: 0, Granted: false}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	for text, want := range map[string]bool{
-		"{Voter: 0, Candidate: 1, Term: 0, Granted: false}": true, "{Candidate: 1}": true, "{Candidate: 1, Granted: false}": true,
-		"{}": false, "{Voter: 0}": false, "{Candidate: 10}": false, "{Candidate: 1, Term: 1}": false, "{Candidate: 1": false,
-	} {
-		if got := machine.PrintsAs(vote{Candidate: 1}, text); got != want {
-			t.Errorf("%s: got %v, want %v", text, got, want)
-		}
-	}
 	m, err := model.Define("votes", "", func(*model.Config) *model.Spec[vote] {
 		return &model.Spec[vote]{Init: []vote{{}}, Actions: []model.Action[vote]{model.Do("Stay", func(*vote) {})}}
 	}).Machine(model.Selection{})

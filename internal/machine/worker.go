@@ -139,7 +139,6 @@ type Blocker struct {
 var (
 	guardFalse     = &Blocker{Reason: "its guard is false"}
 	actionExcluded = &Blocker{Reason: "it is excluded by the settings"}
-	elementMissing = &Blocker{Reason: "its element is not there"}
 )
 
 // Step returns the successor of state by one instance, or else why the instance is not enabled.
@@ -162,15 +161,6 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	w.call.end()
 	w.Machine.ClearPadding(w.step)
 	return Bytes(w.step), nil, nil
-}
-
-// StepByMove is like Step for a move. It is blocked if the state lacks the element of the move.
-func (w *Worker) StepByMove(state []byte, move Move) (next []byte, blocked *Blocker, fault *Fault) {
-	l, ok := w.Machine.Label(state, move)
-	if !ok {
-		return nil, elementMissing, nil
-	}
-	return w.Step(state, l)
 }
 
 // Within reports whether state is within the spec's bound. Only such states have

@@ -11,9 +11,6 @@ import (
 	"mc/internal/machine"
 )
 
-// ExplainTimeout is the time limit for a single call of the spec's code that only serves to explain a result.
-const ExplainTimeout = 2 * time.Second
-
 // Run calls search on a new goroutine, waits for it, and returns nil if it returns. If a call of the spec's code takes
 // longer than the timeout or ends its goroutine, Run returns the fault of that call; search may then still be running.
 // A timeout of 0 means none. If search panics, Run panics with a Crash.
