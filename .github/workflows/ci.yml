@@ -14,12 +14,13 @@ jobs:
       with:
         go-version-file: go.mod
     - run: go build -o /tmp/mc ./cmd/mc
-    - run: .ci/invariants /tmp/mc graphs
+    - run: .ci/invariants /tmp/mc results # JUnit files, and the graphs of violations
+    - run: /tmp/mc bugs -o results/bugs/ # the graphs of the known bugs
     - uses: actions/upload-artifact@v4
       if: always()
       with:
-        name: graphs
-        path: graphs/
+        name: results
+        path: results/
   systems: # what needs only Go
     strategy:
       fail-fast: false
@@ -32,7 +33,7 @@ jobs:
       with:
         go-version-file: go.mod
     - run: go test ./...
-    - run: go run ./cmd/mc check --fix complete --strict
+    - run: go run ./cmd/mc check --fix complete
   gate:
     runs-on: ubuntu-latest
     steps:

@@ -151,8 +151,8 @@ var buildPages = sync.OnceValue(func() error {
 	if err != nil {
 		return err
 	}
-	if len(page) > 4_500_000 {
-		return fmt.Errorf("the page has %d bytes, want at most 4,500,000", len(page))
+	if len(page) > 5_000_000 {
+		return fmt.Errorf("the page has %d bytes, want at most 5,000,000", len(page))
 	}
 	first := checkerInPage.ReplaceAll(page, []byte("${1}0${2}${3}"))
 	if len(first) > len(page)/2 {
@@ -219,17 +219,19 @@ func TestKeyboard(t *testing.T) {
 	b.press(kb.Tab, "#fix")
 	b.press(" ", "#fix")
 	b.until(`document.activeElement.matches("#fix[aria-checked=true]")`)
-	b.until(`document.querySelector("#verdict.good") && document.querySelector(".step[aria-current]").dataset.step === "14"`)
+	b.until(`document.querySelector("#verdict.good") && document.querySelector(".differs[aria-current]")`)
+	cure := valueOf[int](b, `Number(document.querySelector(".step[aria-current]").dataset.step)`)
+	before := fmt.Sprintf(`.step[data-step="%d"][aria-current]`, cure-1)
 	b.press(kb.ArrowLeft, "#fix")
-	b.until(`document.querySelector(".step[aria-current]").dataset.step === "13"`)
+	b.until(fmt.Sprintf(`document.querySelector(%q)`, before))
 	b.press(kb.Tab, "#more summary")
 	b.press(kb.Enter, "#more[open] summary")
 	b.until(`document.querySelector("#possible button")`)
 	b.press(kb.Tab, "#possible li:last-child button")
 	b.press(kb.Enter, "body")
-	b.until(`document.querySelectorAll(".step").length === 15 && !document.querySelector("#stage .was")`)
+	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length === %d && !document.querySelector("#stage .was")`, cure+1))
 	b.press(kb.Tab, ".step")
-	b.press(kb.ArrowUp, `.step[data-step="13"][aria-current]`)
+	b.press(kb.ArrowUp, before)
 }
 
 // visible checks that elements begin in the window, without scrolling.
@@ -269,6 +271,8 @@ func TestKnownBugs(t *testing.T) {
 	b.until(`document.querySelector("#known")?.textContent.includes("finding-4") && document.querySelector("#known .good")`)
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && document.querySelector("#remains a")`)
+	b.until(`document.querySelector(".step[aria-current]").textContent.includes("updates lastHeartbeatTime")`) // the cure
+	b.until(`document.querySelector("#lead li") && !document.querySelector("#about").textContent.includes("# ")`)
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
 }

@@ -2,7 +2,6 @@ package acceptance
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -20,11 +19,6 @@ var (
 // TestExamples runs the examples in the help texts. It stops those that take long.
 func TestExamples(t *testing.T) {
 	program, dir := mc(t), t.TempDir()
-	for _, name := range []string{"om1.log", "om2.log.gz", "om3.log", "trace.jsonl"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(`{"action": "ClientAppend"}`+"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
 	run := func(args ...string) (string, int) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()

@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 // specSets returns the specs for each value of SPECS.
 func specSets() map[string][]*model.Entry {
 	sets := map[string][]*model.Entry{
-		"": specs, "bad": badSpecs, "logs": logging, "exiting": {exiting}, "nil": {nil}, "all": spec.All,
+		"": specs, "bad": badSpecs, "nil": {nil}, "all": spec.All,
 		"odd": oddSpecs(),
 	}
 	for i, label := range hostileLabels {

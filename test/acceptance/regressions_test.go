@@ -49,8 +49,7 @@ func TestRegressions(t *testing.T) {
 				if err == nil {
 					continue
 				}
-				t.Logf("%s: %v
-%s", strings.Join(command[1:], " "), err, out)
+				t.Logf("%s: %v\n%s", strings.Join(command[1:], " "), err, out)
 				if !matchesAll(want, strings.Join(strings.Fields(string(out)), " ")) {
 					t.Errorf("the first command that fails does not match %q", want)
 				}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing/fstest"
 
 	"mc/model"
@@ -69,15 +70,6 @@ type Small struct {
 		Scenarios: []story.Scenario{
 			{Name: "usual", Doc: "as it is shipped", Default: true},
 			{Name: "small", Doc: "with a bound of one", Set: story.Settings{"most": 1}},
-		},
-		Claims: []story.Claim{
-			{ID: "C1", Text: "The counter passes its bound, and the fix stops that.", Source: "TEST-1", Verdicts: []story.Verdicts{
-				{Scenarios: []string{"usual", "small"}, Violated: []string{"Bounded"}, Reachable: []string{"Two"}},
-				{Scenarios: []string{"usual"}, Fix: []string{"on"}, Holds: []string{"Bounded", "NotAbove"}},
-				{Scenarios: []string{"usual"}, Fix: []string{"stop", "never-start"}, Holds: []string{"Bounded"}},
-				{Scenarios: []string{"usual"}, Holds: []string{"StaysBelowTwo"}, Fix: []string{"stop"}, Set: story.Settings{"most": 1}, Long: true},
-			}},
-			{ID: "C2", Text: "The counter is pretty.", Source: "ours", NotModelled: "beauty is no property"},
 		},
 	}),
 	counting("deadlock", "stops at three", func(_ *model.Config, s *model.Spec[Small]) {
@@ -204,34 +196,15 @@ var spins = counting("spins", "counts forever in a guard", func(c *model.Config,
 })
 
 // chance makes a spec non-deterministic.
-var chance uint8
+var chance atomic.Uint32
 
 // badSpecs are specs with errors.
 var badSpecs = []*model.Entry{
-	model.Define("bad-claims", "claims what makes no sense", func(*model.Config) *model.Spec[Small] {
-		return &model.Spec[Small]{Properties: []model.Property[Small]{
-			below("Low", 1), model.Reachable("High", func(s *Small) bool { return s.N > 0 }),
-		}}
-	}).With(story.About{Claims: []story.Claim{
-		{ID: "A", Text: "no cases"},
-		{ID: "B", Text: "wrong names", Verdicts: []story.Verdicts{
-			{Scenarios: []string{"usual"}, Holds: []string{"Low"}},
-			{Fix: []string{"on", "all"}, Set: story.Settings{"x": 1}, Holds: []string{"Low"}},
-			{Holds: []string{"Lo", "High"}, Violated: []string{"Low"}},
-			{Reachable: []string{"High"}, Unreachable: []string{"High"}},
-			{},
-		}},
-	}}),
 	counting("bad-chance", "counts by chance", func(_ *model.Config, s *model.Spec[Small]) {
-		s.Actions[0] = model.Act("Inc", func(s *Small) bool { return s.N < 100 }, func(s *Small) { chance++; s.N = 1 + chance%100 })
+		s.Actions[0] = model.Act("Inc", func(s *Small) bool { return s.N < 100 }, func(s *Small) { s.N = 1 + uint8(chance.Add(1)%100) })
 		s.Properties = []model.Property[Small]{below("Below", 200)}
 	}),
 	model.Define("bad-state", "has a pointer in its state", func(*model.Config) *model.Spec[struct{ P *int }] { return nil }),
-	model.Define("bad-words", "claims what is not so", func(*model.Config) *model.Spec[Small] {
-		return &model.Spec[Small]{Init: []Small{{}}, Properties: []model.Property[Small]{below("Low", 1), below("Zero", 0)}}
-	}).With(story.About{Claims: []story.Claim{
-		{ID: "D", Text: "One row differs.", Source: "ours", Verdicts: []story.Verdicts{{Holds: []string{"Low", "Zero"}}}},
-	}}),
 	model.Define("bad-texts", "::error::\x1b[31mred ##[error]", func(*model.Config) *model.Spec[Texts] {
 		return &model.Spec[Texts]{
 			Init:    []Texts{{}},
@@ -256,29 +229,3 @@ func (t Text) String() string {
 	}
 	return "n"
 }
-
-// store is a server that may lose the last write in a crash.
-type store struct {
-	Written, N uint8
-	Stale      bool // a read has returned an old value
-}
-
-// logging are specs for trace validation.
-var logging = []*model.Entry{
-	model.Define("store", "a server forgets a write in a crash", func(*model.Config) *model.Spec[store] {
-		return &model.Spec[store]{
-			Init: []store{{}},
-			Actions: []model.Action[store]{
-				model.Act("Write", func(s *store) bool { return s.N < 3 }, func(s *store) { s.N++; s.Written = s.N }),
-				model.Act("Read", func(s *store) bool { return s.N > 0 }, func(s *store) { s.Stale = s.Stale || s.N < s.Written }),
-				model.Act("Crash", func(s *store) bool { return s.N > 0 }, func(s *store) { s.N-- }),
-			},
-			Properties: []model.Property[store]{model.Always("NoStaleRead", func(s *store) bool { return !s.Stale })},
-		}
-	}),
-}
-
-var exiting = counting("exiting", "ends the process in a step", func(_ *model.Config, s *model.Spec[Small]) {
-	s.Actions[1] = model.Act("Reset", func(s *Small) bool { return s.N == 3 }, func(*Small) { os.Exit(0) })
-	s.Properties = []model.Property[Small]{below("Bounded", 4)}
-})

@@ -7,9 +7,8 @@
 const page = JSON.parse(document.getElementById("precomputed").textContent);
 
 // A page that was written to a file contains the model checker as WebAssembly, and runs it in web
-// workers. Otherwise wasmBytes is 0, and a server responds.
-const wasmBytes = Number(document.getElementById("worker").dataset.size);
-const standalone = wasmBytes > 0;
+// workers. Otherwise its size is 0, and a server responds.
+const standalone = Number(document.getElementById("worker").dataset.size) > 0;
 
 // The module is the last and largest part of the file, so it is compiled when the page has loaded.
 const pageLoaded = new Promise((resolve) => addEventListener("load", resolve));
@@ -18,24 +17,9 @@ const workerURL = standalone && URL.createObjectURL(new Blob([document.getElemen
 
 // compileModule returns the compiled WebAssembly module of the page.
 async function compileModule() {
-	const gzipped = decode7Bit(document.getElementById("module").textContent, wasmBytes);
+	const gzipped = Uint8Array.from(atob(document.getElementById("module").textContent), (c) => c.charCodeAt(0));
 	const stream = new Blob([gzipped]).stream().pipeThrough(new DecompressionStream("gzip"));
 	return WebAssembly.compile(await new Response(stream).arrayBuffer());
-}
-
-// decode7Bit returns the first size bytes of a text with 7 bits in each character. See encode7Bit in page.go.
-function decode7Bit(text, size) {
-	const bytes = new Uint8Array(size);
-	let buffer = 0, bits = 0, written = 0;
-	for (let i = 0; written < size; i++) {
-		buffer = (buffer << 7 | text.charCodeAt(i) & 127) & 0x7fff; // at most 14 bits are pending
-		bits += 7;
-		if (bits >= 8) {
-			bits -= 8;
-			bytes[written++] = buffer >> bits;
-		}
-	}
-	return bytes;
 }
 
 // parseResponse returns the response in a JSON text, or throws its error.
