@@ -64,7 +64,7 @@ type page struct {
 }
 
 var (
-	block     = regexp.MustCompile("(?sm)^```(\\w+)\n(.*?)^```$")
+	block     = regexp.MustCompile("(?sm)^```(\\w[\\w .-]*)\n(.*?)^```$")
 	fileName  = regexp.MustCompile(`^// (\w+\.go)\n\n?`)
 	testFile  = regexp.MustCompile(`^// \w+_test\.go\n`)
 	excerpt   = regexp.MustCompile(`(?s)^// (spec/\S+\.go)\n(.*)`)
@@ -96,8 +96,8 @@ func newPage(t *testing.T) *page {
 
 // block processes a fenced block and returns its updated text.
 func (p *page) block(language, text string) string {
-	switch language {
-	case "tla", "python": // a test of package modeltest runs the Python program
+	switch strings.Fields(language)[0] {
+	case "tla", "python", "log": // a test of package modeltest runs the Python program, and test/ozone looks for the log lines
 	case "go":
 		if testFile.MatchString(text) {
 			p.writeGo(text)
