@@ -12,7 +12,7 @@ import (
 
 // libraries lists what Drive finds, and the releases with a fix.
 var libraries = []struct{ dir, finds, fixed string }{
-	{"grpc", "Connections[0] is IDLE, and TRANSIENT_FAILURE would do\n", "google.golang.org/grpc@v1.49.0"},
+	{"grpc", "possible before: Connections[0] IDLE; Connections[1] SHUTDOWN\n", "google.golang.org/grpc@v1.49.0"},
 	{"lru", "✗ Lost: the system has 1, the spec has 0\n", ""},
 	{"radix", "✗ Watched: the system has {1}, the spec has {}\n", ""},
 }

@@ -33,13 +33,13 @@ func TestChoose(t *testing.T) {
 func TestTable(t *testing.T) {
 	r := reproduction{name: "disk", bug: "HDDS-1", program: program{system: "Ozone", version: "2.2.0"}}
 	r.control = func(*testing.T, program) {}
-	for want, res := range map[string]*result{
+	for want, res := range map[string]*outcome{
 		"yes 3/3 healthy 3/3":    {r, 3, 3, 3},
 		"FAILED 2/3 healthy 3/3": {r, 3, 2, 3},
 		"yes 3/3 FAILED 0/3":     {r, 3, 3, 0},
 	} {
 		var out strings.Builder
-		ok := printTable(&out, []*result{res})
+		ok := printTable(&out, []*outcome{res})
 		got := strings.Join(strings.Fields(out.String()), " ")
 		if !strings.HasSuffix(got, "disk HDDS-1 Ozone 2.2.0 "+want) || ok == strings.Contains(want, "FAILED") {
 			t.Errorf("got %q and %v, want %q", got, ok, want)

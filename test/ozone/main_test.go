@@ -49,7 +49,7 @@ The exit code is 0 if all ran as mc predicts, 1 if not, and 2 if none could run.
 
 var (
 	selected []reproduction
-	results  []*result
+	results  []*outcome
 )
 
 func TestMain(m *testing.M) {
@@ -105,8 +105,8 @@ func choose(all []reproduction, names []string, quick bool) ([]reproduction, err
 	return chosen, nil
 }
 
-// result counts the runs of a reproduction that passed.
-type result struct {
+// outcome counts the runs of a reproduction that passed.
+type outcome struct {
 	reproduction
 	runs, reproduced, healthy int
 }
@@ -115,7 +115,7 @@ type result struct {
 func TestReproductions(t *testing.T) {
 	start := time.Now()
 	for i, r := range selected {
-		res := &result{reproduction: r, runs: cmp.Or(max(*times, 0), r.times, 3)}
+		res := &outcome{reproduction: r, runs: cmp.Or(max(*times, 0), r.times, 3)}
 		if *quick {
 			res.runs = max(*times, 1)
 		}
@@ -147,7 +147,7 @@ func passes(t *testing.T, name string, f func(*testing.T, program), p program) b
 }
 
 // printTable prints the results and reports whether all runs passed.
-func printTable(out io.Writer, results []*result) bool {
+func printTable(out io.Writer, results []*outcome) bool {
 	ok := true
 	cell := func(text string, passed, runs int) string {
 		if passed < runs {
