@@ -17,18 +17,29 @@ type integerWord struct {
 	unsigned, signed uint64
 }
 
-// inMargin returns the highest bit of each integer that is in its margin. Such an integer begins with the bits 111, or
+// inMargin returns the highest bit of each integer in the word x that is in its margin.
+// Such an integer begins with the bits 111, or
 // if it is signed, with 011 or 100.
-func (w *integerWord) inMargin(state []uint64) uint64 {
-	x := state[w.word]
+func (w integerWord) inMargin(x uint64) uint64 {
 	return w.unsigned&x&(x<<1)&(x<<2) | w.signed&(x^x<<1)&(x^x<<2)
 }
 
 // NearOverflow reports whether a state has an integer in its margin.
 func (m *Machine) NearOverflow(state []byte) bool {
 	var found uint64
-	for i := range m.layout.integers {
-		found |= m.layout.integers[i].inMargin(Words(state))
+	for _, w := range m.layout.integers {
+		found |= w.inMargin(Words(state)[w.word])
+	}
+	return found != 0
+}
+
+// AnyNearOverflow is the fast path of NearOverflow, for the states at some positions in a batch.
+func (m *Machine) AnyNearOverflow(b *Batch, positions []int) bool {
+	var found uint64
+	for _, w := range m.layout.integers {
+		for _, i := range positions {
+			found |= w.inMargin(b.words[i*b.stride+w.word])
+		}
 	}
 	return found != 0
 }
@@ -39,7 +50,7 @@ func (m *Machine) OverflowFault(state []byte) (fault *Fault) {
 		return nil
 	}
 	integersOf(m.Spec.State, 0, func(f StateField) {
-		if w := wordOf(f); fault == nil && w.inMargin(Words(state)) != 0 {
+		if w := wordOf(f); fault == nil && w.inMargin(Words(state)[w.word]) != 0 {
 			name := m.nameOfPart(f.Type, func(offset uintptr) bool { return offset == f.Offset })
 			fault = &Fault{Kind: Overflow, Where: "field " + name, What: fmt.Sprintf(
 				`%d is in the last eighth of %s; widen the type, bound the value, or tag the field wrap:"ok"`, f.Value(state).Interface(), f.Type.Kind())}

@@ -27,12 +27,12 @@ type Expansion struct {
 	// next. This is no method, since it would not be inlined in the package of a spec.
 	Instance *Label
 
-	// labels and states are the memory of the batch that receives the successors. count is
+	// Labels and States are the memory of the batch that receives the successors. Count is
 	// its number of states, including the new ones.
-	labels     []Label
-	states     StatePtr
-	count      int
-	stateBytes int
+	Labels     []Label
+	States     StatePtr
+	Count      int
+	StateBytes int
 }
 
 // activeAction is an action that the settings do not exclude.
@@ -49,7 +49,7 @@ func (m *Machine) NewWorker() *Worker {
 	states := make([]uint64, (2*words+pairWords-1)/pairWords*pairWords)
 	w := &Worker{Machine: m, from: states[:words:words], next: states[words : 2*words : 2*words], step: make([]uint64, words)}
 	// Actions store their labels directly in the callRecord.
-	w.expansion = Expansion{From: StatePtr(&w.from[0]), Instance: &w.call.index, stateBytes: m.StateBytes}
+	w.expansion = Expansion{From: StatePtr(&w.from[0]), Instance: &w.call.index, StateBytes: m.StateBytes}
 	for i := range m.Actions {
 		if a := &m.Actions[i]; !a.Excluded {
 			w.actions = append(w.actions, activeAction{a.Expand, a.First})
@@ -72,10 +72,10 @@ func (w *Worker) Expand(state []byte, out *Batch) *Fault {
 			return nil
 		}
 		out.Truncate(first)
-		if w.expansion.count < len(w.expansion.labels) {
+		if w.expansion.Count < len(w.expansion.Labels) {
 			return fault
 		}
-		// The batch was full. For speed, Expansion.Next does not test for room, but panics, which looks like a fault.
+		// The batch was full. For speed, an action does not test for room, but panics, which looks like a fault.
 		// Try again with more room: a real fault of the spec occurs again.
 		out.grow()
 	}
@@ -89,14 +89,14 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	x := &w.expansion
 	w.call.begin(CallStep, 0)
 	w.load(state)
-	// The actions write successors and labels directly into the free room of out, and count them in x.count.
-	x.labels, x.states, x.count = out.Labels[:cap(out.Labels)], firstWord(out.words), first
+	// The actions write successors and labels directly into the free room of out, and count them in x.Count.
+	x.Labels, x.States, x.Count = out.Labels[:cap(out.Labels)], firstWord(out.words), first
 	for i := range w.actions {
 		a := &w.actions[i]
 		a.expand(x, a.first)
 	}
 	w.call.end()
-	out.Labels = out.Labels[:x.count]
+	out.Labels = out.Labels[:x.Count]
 	if !equalWords(w.from, Words(state)) {
 		return w.findWriter(state)
 	}
