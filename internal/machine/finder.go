@@ -51,7 +51,7 @@ func (f *stepFinder) step(only []bool) int {
 
 // limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. Step sees only a pair of
 // states, so it also counts a step of another action between the same states. That changes no verdict of a search, which
-// takes both steps. A caller that has only one of them must also ask AppliesToLabel.
+// takes both steps. A caller that compares single steps must also ask AppliesToLabel.
 func (m *Machine) limitToActions(p *Property) error {
 	if p.Step == nil || p.Kind.Temporal() {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 )
 
 const wordBytes = 8
@@ -54,7 +55,14 @@ func layoutOf(t reflect.Type) (layout, error) {
 	l := layout{size: int(t.Size()), stride: words * wordBytes}
 	masks := make([]uint64, words)
 	used := Bytes(masks)
-	markUsed(t, used)
+	l.integers = make([]integerWord, words)
+	for _, f := range appendLeaves(nil, t, 0, false) {
+		for i := range f.Type.Size() {
+			used[f.Offset+i] = 0xff
+		}
+		l.integers[f.Offset/wordBytes].add(f)
+	}
+	l.integers = slices.DeleteFunc(l.integers, func(w integerWord) bool { return w.unsigned|w.signed == 0 })
 	for i := l.size; i < l.stride; i++ {
 		used[i] = 0xff // bytes past the end of the type are always zero, so they need no clearing
 	}
@@ -63,7 +71,6 @@ func layoutOf(t reflect.Type) (layout, error) {
 			l.pads = append(l.pads, pad{word, mask})
 		}
 	}
-	l.integers = integerWords(t, words)
 	return l, nil
 }
 
@@ -105,23 +112,28 @@ func describeKind(t reflect.Type) string {
 	return t.String()
 }
 
-// markUsed sets the bytes of used that belong to a field of t. Blank fields count as
-// padding, because Go's == ignores them.
-func markUsed(t reflect.Type, used []byte) {
+// leaf is an integer or a boolean in a state.
+type leaf struct {
+	StateField      // without a name
+	mayWrap    bool // whether it is a boolean, or lies in a field with the tag wrap:"ok"
+}
+
+// appendLeaves appends the leaves of a value of type t at an offset in the state. Blank fields count as padding,
+// because Go's == ignores them.
+func appendLeaves(all []leaf, t reflect.Type, offset uintptr, mayWrap bool) []leaf {
 	switch t.Kind() {
 	case reflect.Array:
-		for i := range t.Len() {
-			markUsed(t.Elem(), used[uintptr(i)*t.Elem().Size():])
+		for i := range uintptr(t.Len()) {
+			all = appendLeaves(all, t.Elem(), offset+i*t.Elem().Size(), mayWrap)
 		}
 	case reflect.Struct:
-		for i := range t.NumField() {
-			if f := t.Field(i); f.Name != "_" {
-				markUsed(f.Type, used[f.Offset:])
+		for f := range t.Fields() {
+			if f.Name != "_" {
+				all = appendLeaves(all, f.Type, offset+f.Offset, mayWrap || f.Tag.Get("wrap") == "ok")
 			}
 		}
 	default:
-		for i := range t.Size() {
-			used[i] = 0xff
-		}
+		return append(all, leaf{StateField{Offset: offset, Type: t}, mayWrap || !IsInteger(t)})
 	}
+	return all
 }

@@ -17,6 +17,23 @@ type integerWord struct {
 	unsigned, signed uint64
 }
 
+// add adds an integer in the word, unless it may wrap. It stores the bit instead of shifting it into place, so that it
+// works for any byte order.
+func (w *integerWord) add(f leaf) {
+	if f.mayWrap {
+		return
+	}
+	bit := make([]uint64, 1)
+	value := valueAt(f.Type, Bytes(bit), f.Offset%wordBytes)
+	value.Set(reflect.ValueOf(uint64(1) << (f.Type.Bits() - 1)).Convert(f.Type))
+	w.word = int(f.Offset / wordBytes)
+	if value.CanInt() {
+		w.signed |= bit[0]
+	} else {
+		w.unsigned |= bit[0]
+	}
+}
+
 // inMargin returns the highest bit of each integer in the word x that is in its margin.
 // Such an integer begins with the bits 111, or
 // if it is signed, with 011 or 100.
@@ -45,57 +62,17 @@ func (m *Machine) AnyNearOverflow(b *Batch, positions []int) bool {
 }
 
 // OverflowFault returns the fault for the first integer of a state that is in its margin, or nil.
-func (m *Machine) OverflowFault(state []byte) (fault *Fault) {
+func (m *Machine) OverflowFault(state []byte) *Fault {
 	if !m.NearOverflow(state) {
 		return nil
 	}
-	integersOf(m.Spec.State, 0, func(f StateField) {
-		if w := wordOf(f); fault == nil && w.inMargin(Words(state)[w.word]) != 0 {
-			name := m.nameOfPart(f.Type, func(offset uintptr) bool { return offset == f.Offset })
-			fault = &Fault{Kind: Overflow, Where: "field " + name, What: fmt.Sprintf(
-				`%d is in the last eighth of %s; widen the type, bound the value, or tag the field wrap:"ok"`, f.Value(state).Interface(), f.Type.Kind())}
-		}
-	})
-	return fault
-}
-
-// integersOf calls yield for each integer in a value of type t at an offset in the state, except those with the tag
-// wrap:"ok". The fields have no names.
-func integersOf(t reflect.Type, offset uintptr, yield func(StateField)) {
-	switch {
-	case IsInteger(t):
-		yield(StateField{Offset: offset, Type: t})
-	case t.Kind() == reflect.Array:
-		for i := range uintptr(t.Len()) {
-			integersOf(t.Elem(), offset+i*t.Elem().Size(), yield)
-		}
-	case t.Kind() == reflect.Struct:
-		for f := range t.Fields() {
-			if f.Name != "_" && f.Tag.Get("wrap") != "ok" {
-				integersOf(f.Type, offset+f.Offset, yield)
-			}
-		}
-	}
-}
-
-// wordOf returns the integerWord for a single integer. It stores the bit instead of shifting it into place, so that it
-// works for any byte order.
-func wordOf(f StateField) integerWord {
-	word, bit := make([]uint64, 1), uint64(1)<<(f.Type.Bits()-1)
-	value := valueAt(f.Type, Bytes(word), f.Offset%wordBytes)
-	value.Set(reflect.ValueOf(bit).Convert(f.Type))
-	if value.CanInt() {
-		return integerWord{word: int(f.Offset / wordBytes), signed: word[0]}
-	}
-	return integerWord{word: int(f.Offset / wordBytes), unsigned: word[0]}
-}
-
-// integerWords returns those words of the state type t that have integers.
-func integerWords(t reflect.Type, words int) []integerWord {
-	all := make([]integerWord, words)
-	integersOf(t, 0, func(f StateField) {
-		w := wordOf(f)
-		all[w.word] = integerWord{w.word, all[w.word].unsigned | w.unsigned, all[w.word].signed | w.signed}
-	})
-	return slices.DeleteFunc(all, func(w integerWord) bool { return w.unsigned|w.signed == 0 })
+	all := appendLeaves(nil, m.Spec.State, 0, false)
+	f := all[slices.IndexFunc(all, func(f leaf) bool {
+		var alone integerWord
+		alone.add(f)
+		return alone.inMargin(Words(state)[alone.word]) != 0
+	})]
+	const text = `%d is in the last eighth of %s; widen the type, bound the value, or tag the field wrap:"ok"`
+	name := m.nameOfPart(f.Type, func(offset uintptr) bool { return offset == f.Offset })
+	return &Fault{Kind: Overflow, Where: "field " + name, What: fmt.Sprintf(text, f.Value(state).Interface(), f.Type.Kind())}
 }

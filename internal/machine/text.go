@@ -29,35 +29,23 @@ func Addressable(value any) reflect.Value {
 func TextOf(v reflect.Value) string {
 	// v.Interface panics for an unexported field, but not for a new Value at the same address.
 	v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
-	var parts []string
 	switch {
 	case v.Type().Implements(stringer): // it prints itself, below
 	case v.Kind() == reflect.Array:
+		var parts []string
 		for i := range v.Len() {
 			parts = append(parts, TextOf(v.Index(i)))
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case v.Kind() == reflect.Struct:
-		for _, f := range appendFields(nil, v.Type(), "", v) {
-			parts = append(parts, f.String())
-		}
-		return "{" + strings.Join(parts, ", ") + "}"
+		return "{" + strings.Join(appendFields(nil, v.Type(), "", v), ", ") + "}"
 	}
 	return Escape(fmt.Sprint(v.Interface()))
 }
 
-// RecordField is a field of a record: of a struct that has no String method.
-type RecordField struct {
-	Name, Text string
-	Type       reflect.Type
-	Zero       bool
-}
-
-func (f RecordField) String() string { return f.Name + ": " + f.Text }
-
 // appendFields appends the fields of v, which is a struct of the type outer, or is embedded in one under
 // the given path. Embedded fields have their path only if their name alone is ambiguous.
-func appendFields(fields []RecordField, outer reflect.Type, path string, v reflect.Value) []RecordField {
+func appendFields(fields []string, outer reflect.Type, path string, v reflect.Value) []string {
 	for f, field := range v.Fields() {
 		switch {
 		case f.Name == "_" || f.Tag.Get("show") == "-":
@@ -68,7 +56,7 @@ func appendFields(fields []RecordField, outer reflect.Type, path string, v refle
 			if promoted, ok := outer.FieldByName(name); !ok || len(promoted.Index) != strings.Count(path, ".")+1 {
 				name = path + name
 			}
-			fields = append(fields, RecordField{name, TextOf(field), f.Type, field.IsZero()})
+			fields = append(fields, name+": "+TextOf(field))
 		}
 	}
 	return fields

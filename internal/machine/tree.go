@@ -62,8 +62,8 @@ func (m *Machine) Only(keep func(action string) bool) *Machine {
 type Tree struct {
 	states Batch
 	from   []int
-	index  map[string]int            // all states but the first, so that the many trees with only one need no map
-	normal func(state []byte) []byte // if not nil, index has the normal forms of all states
+	index  map[string]int            // by key
+	key    func(state []byte) []byte // the state itself, or its normal form
 }
 
 // noParent is the state from which a root of a Tree was reached.
@@ -71,18 +71,15 @@ const noParent = -1
 
 // NewTree returns a tree with the given states as its roots.
 func (m *Machine) NewTree(roots ...[]byte) *Tree {
-	t := &Tree{states: *m.NewBatch(1)}
-	for _, s := range roots {
-		t.Add(s, 0, noParent)
-	}
-	return t
+	return m.newTree(roots, func(state []byte) []byte { return state })
 }
 
 // NewViewTree returns a tree with the initial states that keeps only the first of the states with the same normal form.
-func (m *Machine) NewViewTree() *Tree {
-	t := m.NewTree()
-	t.normal, t.index = m.Normal, map[string]int{}
-	for _, s := range m.Init {
+func (m *Machine) NewViewTree() *Tree { return m.newTree(m.Init, m.Normal) }
+
+func (m *Machine) newTree(roots [][]byte, key func([]byte) []byte) *Tree {
+	t := &Tree{states: *m.NewBatch(1), index: map[string]int{}, key: key}
+	for _, s := range roots {
 		t.Add(s, 0, noParent)
 	}
 	return t
@@ -110,15 +107,8 @@ func (t *Tree) PathTo(i int) *Behaviour {
 
 // Index returns the number of a state, and whether t has it.
 func (t *Tree) Index(state []byte) (int, bool) {
-	if t.normal != nil {
-		i, has := t.index[string(t.normal(state))]
-		return i, has
-	}
-	i, has := t.index[string(state)]
-	if has {
-		return i, true
-	}
-	return 0, t.Len() > 0 && string(t.State(0)) == string(state)
+	i, has := t.index[string(t.key(state))]
+	return i, has
 }
 
 // Add returns the number of a state. If the state is new, it adds a copy, with the step that led there.
@@ -127,14 +117,7 @@ func (t *Tree) Add(state []byte, by Label, from int) int {
 		return i
 	}
 	i := t.Len()
-	if t.normal != nil {
-		t.index[string(t.normal(state))] = i
-	} else if i > 0 {
-		if i == 1 {
-			t.index = map[string]int{}
-		}
-		t.index[string(state)] = i
-	}
+	t.index[string(t.key(state))] = i
 	t.states.Next(state, by)
 	t.from = append(t.from, from)
 	return i
