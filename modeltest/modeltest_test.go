@@ -112,3 +112,28 @@ func TestNameSelectsParts(t *testing.T) {
 		}
 	}
 }
+
+func TestAssertion(t *testing.T) {
+	e := entry(func(s *model.Spec[state]) {
+		s.Actions[0] = model.Do("Up", func(s *state) { s.N++; model.Assert(s.N < 3, "below three") })
+	})
+	adapter := func(states int) Adapter[*state, state] {
+		return Adapter[*state, state]{
+			New:    func(testing.TB, state) *state { return new(state) },
+			Do:     Steps{"Up": func(s *state) { s.N++ }},
+			Read:   func(s *state) state { return *s },
+			Budget: Budget{States: states},
+		}
+	}
+	for name, test := range map[string]func(testing.TB){
+		"Holds":           func(t testing.TB) { Holds(t, e, model.Selection{}, "Small") },
+		"Drive":           func(t testing.TB) { Drive(t, e, adapter(0)) },
+		"Drive in a walk": func(t testing.TB) { Drive(t, e, adapter(1)) },
+		"Replay":          func(t testing.TB) { Replay(t, e, adapter(0), "Up", "Up", "Up") },
+	} {
+		if got := reported(t, test); !got.failed || !strings.Contains(got.text.String(), `"below three" fails`) {
+			t.Errorf("%s: got %q, want a failed assertion", name, got.text.String())
+		}
+	}
+	Violated(t, e, model.Selection{}, "Assertions")
+}
