@@ -16,16 +16,26 @@ func Align[T comparable](before, after []T, queue bool) (merged []Element[T]) {
 			merged = append(merged, Element[T]{v, removed, added})
 		}
 	}
-	old, now := changedRanges(before, after, queue)
-	if old.from != now.from { // the tail of before is the head of after
-		add(before[:old.to], true, false)
-		add(before[old.to:], false, false)
-		add(after[now.from:], false, true)
-		return merged
+	shorter := min(len(before), len(after))
+	prefix, suffix := 0, 0
+	for prefix < shorter && before[prefix] == after[prefix] {
+		prefix++
 	}
-	add(before[:old.from], false, false)
-	rest := after[now.from:now.to]
-	for _, v := range before[old.from:old.to] {
+	for prefix+suffix < shorter && before[len(before)-1-suffix] == after[len(after)-1-suffix] {
+		suffix++
+	}
+	// If the tail of before is the head of after, and that keeps as many elements, the queue has moved.
+	for overlap := shorter; queue && overlap >= max(1, prefix+suffix); overlap-- {
+		if gone := len(before) - overlap; slices.Equal(before[gone:], after[:overlap]) {
+			add(before[:gone], true, false)
+			add(after[:overlap], false, false)
+			add(after[overlap:], false, true)
+			return merged
+		}
+	}
+	add(before[:prefix], false, false)
+	rest := after[prefix : len(after)-suffix]
+	for _, v := range before[prefix : len(before)-suffix] {
 		if i := slices.Index(rest, v); i >= 0 {
 			add(rest[:i], false, true)
 			add(rest[i:i+1], false, false)
@@ -35,29 +45,6 @@ func Align[T comparable](before, after []T, queue bool) (merged []Element[T]) {
 		}
 	}
 	add(rest, false, true)
-	add(before[old.to:], false, false)
+	add(before[len(before)-suffix:], false, false)
 	return merged
-}
-
-// span is the indices from, …, to-1 of a list.
-type span struct{ from, to int }
-
-// changedRanges returns a part of before and a part of after, without which the lists are equal. They lie between
-// a common prefix and suffix or, if queue is set and that keeps as many elements, at the front of before and at the end
-// of after.
-func changedRanges[T comparable](before, after []T, queue bool) (old, now span) {
-	shorter := min(len(before), len(after))
-	prefix, suffix := 0, 0
-	for prefix < shorter && before[prefix] == after[prefix] {
-		prefix++
-	}
-	for prefix+suffix < shorter && before[len(before)-1-suffix] == after[len(after)-1-suffix] {
-		suffix++
-	}
-	for overlap := shorter; queue && overlap >= max(1, prefix+suffix); overlap-- {
-		if slices.Equal(before[len(before)-overlap:], after[:overlap]) {
-			return span{0, len(before) - overlap}, span{overlap, len(after)}
-		}
-	}
-	return span{prefix, len(before) - suffix}, span{prefix, len(after) - suffix}
 }
