@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"mc/checker"
+	"mc/checker/vet"
 	"mc/internal/test/testenv"
-	"mc/internal/vet"
 	"mc/model"
 	"mc/model/story"
 )
