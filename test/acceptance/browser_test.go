@@ -272,7 +272,7 @@ func TestKnownBugs(t *testing.T) {
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && document.querySelector("#remains a")`)
 	b.until(`document.querySelector(".step[aria-current]").textContent.includes("updates lastHeartbeatTime")`) // the cure
-	b.until(`document.querySelector("#lead li") && !document.querySelector("#about").textContent.includes("# ")`)
+	b.until(`document.querySelector("#about li") && !document.querySelector("#about").textContent.includes("# Files")`)
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
 }
