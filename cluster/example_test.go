@@ -29,6 +29,6 @@ func ExampleMain() {
 	//
 	//   4 distinct states, 5 generated, depth 4; complete
 	//
-	// 1 search: all results are as expected (exit code 0)
+	// All 2 checks pass.
 	// 0
 }
