@@ -53,8 +53,8 @@ func FuzzFlags(f *testing.F) {
 }
 
 func TestCommandQuotes(t *testing.T) {
-	_, text := runCommand([]*model.Entry{parsed}, "check", "--set", "how=it's so", "-o", "verdicts=-")
-	if want := `mc check parsed --set 'how=it'\''s so'`; !strings.HasPrefix(text, want) {
+	_, text := runCommand([]*model.Entry{parsed}, "check", "--set", "how=it's so", "-o", "json=-")
+	if want := `mc check parsed --set 'how=it'\\''s so'`; !strings.Contains(text, want) {
 		t.Errorf("got %s, want %s", text, want)
 	}
 }

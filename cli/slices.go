@@ -2,15 +2,7 @@ package cli
 
 import "slices"
 
-// appendNew appends the elements that the list does not contain yet.
-func appendNew[T comparable](list []T, elements ...T) []T {
-	for _, e := range elements {
-		if !slices.Contains(list, e) {
-			list = append(list, e)
-		}
-	}
-	return list
-}
+
 
 // mapSlice returns the result of f for each element.
 func mapSlice[T, R any](list []T, f func(T) R) []R {

@@ -19,14 +19,14 @@ type textWriter struct{ w io.Writer }
 
 func (t textWriter) blank() { fmt.Fprintln(t.w) }
 
-// text prints indented paragraphs, which blank lines separate.
-func (t textWriter) text(indent int, text string) {
+// text prints paragraphs, which blank lines separate.
+func (t textWriter) text(text string) {
 	for i, paragraph := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		if i > 0 {
 			t.blank()
 		}
-		for _, line := range plain.Reflow(paragraph, columns-indent) {
-			fmt.Fprintf(t.w, "%*s%s\n", indent, "", line)
+		for _, line := range plain.Reflow(paragraph, columns) {
+			fmt.Fprintln(t.w, line)
 		}
 	}
 }
@@ -48,9 +48,6 @@ func (t textWriter) definition(indent, column int, term string, parts ...string)
 		fmt.Fprintf(t.w, "%*s%s\n", column, "", line)
 	}
 }
-
-// heading prints the title of a section after a blank line.
-func (t textWriter) heading(title string) { fmt.Fprintf(t.w, "\n%s\n", title) }
 
 // isTerminal reports whether f is a terminal that can move its cursor.
 func isTerminal(f *os.File) bool {

@@ -1,30 +1,9 @@
 package traces
 
 import (
-	"cmp"
-	"io"
-
 	"mc/internal/describe/plain"
 	"mc/model/result"
 )
-
-// writeVerdicts writes the command of each search, and below it a line for its size and one for each
-// verdict. The text does not depend on the machine, so a file in a repository can be compared with git
-// diff.
-func writeVerdicts(w io.Writer, d *Document, _ Options) error {
-	var m markup
-	for _, search := range d.Searches() {
-		m.linef("%s", plain.Escape(cmp.Or(search.Command, search.Spec)))
-		m.linef("  %d states, %d generated, depth %d", search.Distinct, search.Generated, search.Depth)
-		if reason := endReason(&search); reason != "" {
-			m.linef("  incomplete: %s", plain.Escape(reason))
-		}
-		for _, r := range search.Results {
-			m.linef("  %s %s", plain.Escape(r.Property), resultText(&r))
-		}
-	}
-	return write(w, m.String())
-}
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
 // applies only up to a bound.

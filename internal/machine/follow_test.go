@@ -123,7 +123,7 @@ func TestMisfit(t *testing.T) {
 func TestDifferences(t *testing.T) {
 	got := describe.Differences([]result.Field{{Name: "N", Value: "0"}, {Name: "Old", Value: "x"}},
 		[]result.Field{{Name: "N", Value: "1"}, {Name: "M", Value: "0"}})
-	want := []describe.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}, {Name: "M", Got: "0"}}
+	want := []describe.Difference{{Name: "N", Want: "0", Got: "1"}, {Name: "Old", Want: "x", NoGot: true}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

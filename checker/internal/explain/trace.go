@@ -41,9 +41,7 @@ func addTrace(r *result.Search, res *result.Result, mostSteps int) {
 	if res.Verdict != result.Violated || !r.SpecReturns() {
 		return
 	}
-	property := m.Property(res.Property)
-	t.Lasts = describe.Lasts(m, property, b.States[b.Steps()])
-	t.Why = describe.Why(m, property, b)
+	t.Lasts = describe.Lasts(m, m.Property(res.Property), b.States[b.Steps()])
 }
 
 // newTrace returns the steps of a behaviour of r as text.

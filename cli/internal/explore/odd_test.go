@@ -80,10 +80,7 @@ func TestLists(t *testing.T) {
 
 // TestPage checks the same for the responses that a page contains, with their requests.
 func TestPage(t *testing.T) {
-	text, err := plain.JSON(*NewPage(t.Context(), odd, "plain"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := plain.JSON(NewPage(t.Context(), odd, "plain"))
 	var page any
 	if err := json.Unmarshal(text, &page); err != nil {
 		t.Fatal(err)

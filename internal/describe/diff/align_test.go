@@ -12,7 +12,7 @@ func TestAlign(t *testing.T) {
 		{"ab", "ba", "-ab+a"}, {"abc", "xby", "-a+xb-c+y"}, {"", "a", "+a"}, {"a", "", "-a"},
 	} {
 		got := ""
-		for _, e := range Align([]rune(c[0]), []rune(c[1]), true) {
+		for _, e := range Align([]rune(c[0]), []rune(c[1])) {
 			if e.Removed {
 				got += "-"
 			} else if e.Added {
@@ -40,7 +40,7 @@ func TestAlignKeepsBothLists(t *testing.T) {
 				slices.Sort(lists[i])
 			}
 		}
-		merged := Align(lists[0], lists[1], queue)
+		merged := Align(lists[0], lists[1])
 		for _, e := range merged {
 			if !e.Added {
 				got[0] = append(got[0], e.Value)

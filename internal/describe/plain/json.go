@@ -5,23 +5,22 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"strings"
 	"unicode"
 	"unicode/utf16"
 )
 
 // JSON returns v as compact JSON. Nil slices and maps are written as empty ones, since readers can
-// loop over these, but not over null.
-func JSON(v any) ([]byte, error) {
-	var b bytes.Buffer
-	encoder := json.NewEncoder(&b)
-	encoder.SetEscapeHTML(false)
-	err := encoder.Encode(withoutNilLists(reflect.ValueOf(v)).Interface())
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), err
+// loop over these, but not over null. It panics if package encoding/json does not support v.
+func JSON(v any) []byte {
+	text, err := json.Marshal(withoutNilLists(reflect.ValueOf(v)).Interface())
+	if err != nil {
+		panic(err)
+	}
+	return text
 }
 
 // withoutNilLists returns a deep copy of v with empty slices and maps instead of nil ones. It does not
-// descend into fields that JSON omits.
+// descend into maps, or fields that JSON omits.
 func withoutNilLists(v reflect.Value) reflect.Value {
 	copied := reflect.New(v.Type()).Elem()
 	copied.Set(v)
@@ -32,17 +31,14 @@ func withoutNilLists(v reflect.Value) reflect.Value {
 				copied.Field(i).Set(withoutNilLists(v.Field(i)))
 			}
 		}
-	case reflect.Slice, reflect.Array:
-		if v.Kind() == reflect.Slice {
-			copied.Set(reflect.MakeSlice(v.Type(), v.Len(), v.Len()))
-		}
+	case reflect.Slice:
+		copied.Set(reflect.MakeSlice(v.Type(), v.Len(), v.Len()))
 		for i := range v.Len() {
 			copied.Index(i).Set(withoutNilLists(v.Index(i)))
 		}
 	case reflect.Map:
-		copied.Set(reflect.MakeMap(v.Type()))
-		for key, value := range v.Seq2() {
-			copied.SetMapIndex(key, withoutNilLists(value))
+		if v.IsNil() {
+			copied.Set(reflect.MakeMap(v.Type()))
 		}
 	case reflect.Pointer:
 		if !v.IsNil() {
@@ -56,11 +52,11 @@ func withoutNilLists(v reflect.Value) reflect.Value {
 	return copied
 }
 
-// EscapeJSON replaces the unprintable characters of a JSON text, except line breaks, by \u sequences.
-// The result has the same value, and is safe to print.
-func EscapeJSON(text string) string {
-	var b strings.Builder
-	for _, r := range text {
+// PrintableJSON is like [JSON], but indented and safe to print: unprintable characters become \u sequences.
+func PrintableJSON(v any) string {
+	var indented, b bytes.Buffer
+	_ = json.Indent(&indented, JSON(v), "", "  ") // the text is valid
+	for _, r := range indented.String() {
 		if r == '\n' || unicode.IsPrint(r) {
 			b.WriteRune(r)
 			continue
@@ -69,5 +65,5 @@ func EscapeJSON(text string) string {
 			fmt.Fprintf(&b, `\u%04x`, unit)
 		}
 	}
-	return b.String()
+	return b.String() + "\n"
 }

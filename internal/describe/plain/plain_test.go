@@ -46,8 +46,6 @@ func TestWrap(t *testing.T) {
 		{"long word", "abcdefgh ij", 5, []string{"abcde", "fgh", "ij"}},
 		{"long word after others", "ab cdefghij", 5, []string{"ab", "cdefg", "hij"}},
 		{"punctuation", "Class.method", 7, []string{"Class.", "method"}},
-		{"capitals", "appendEntriesAsync,", 17, []string{"appendEntries", "Async,"}},
-		{"early capital", "aBcdefghij", 7, []string{"aBcdefg", "hij"}},
 		{"early punctuation", "a.bcdefghij", 7, []string{"a.bcdef", "ghij"}},
 		{"wide characters", "日本語の", 5, []string{"日本", "語の"}},
 		{"too wide", "日本", 1, []string{"日", "本"}},
@@ -82,11 +80,9 @@ func TestBreakKeepsFieldsTogether(t *testing.T) {
 	const step = "Get(m={To: 1, Ack: true}): Got 0 → 1; Net -{m} +{To: 2, Id: {N: 1, By: 0}}"
 	for width, want := range map[int]string{
 		50: "Get(m={To: 1, Ack: true}): Got 0 → 1; |Net -{m} +{To: 2, Id: {N: 1, By: 0}}",
-		32: "Get(m={To: 1, Ack: true}): |Got 0 → 1; Net -{m} |+{To: 2, Id: {N: 1, By: 0}}",
-		20: "Get(m={To: 1, |Ack: true}): |Got 0 → 1; Net -{m} |+{To: 2, |Id: {N: 1, By: 0}}",
-		14: "Get(m={To: 1, |Ack: true}): |Got 0 → 1; |Net -{m} |+{To: 2, |Id: {N: 1, |By: 0}}",
+		32: "Get(m={To: 1, Ack: true}): |Got 0 → 1; |Net -{m} |+{To: 2, Id: {N: 1, By: 0}}",
 	} {
-		if got := strings.Join(BreakList(step, width, width), "|"); got != want {
+		if got := strings.Join(Break(step, width, width, "; ", "): ", "} "), "|"); got != want {
 			t.Errorf("width %d: got %q, want %q", width, got, want)
 		}
 	}
