@@ -1,6 +1,7 @@
 package plain
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/rivo/uniseg"
@@ -45,18 +46,21 @@ func Break(s string, firstWidth, width int, separators ...string) (lines []strin
 }
 
 // breakPoint returns where to end the first line of s, which has room for some bytes: after the first kind of
-// separator that fits, or else inside a word, if possible after punctuation.
+// separator that fits, or else inside a word, if possible after punctuation or before a capital in camelCase.
 func breakPoint(s string, fitting int, separators []string) int {
 	for _, separator := range separators {
 		if i := strings.LastIndex(s[:fitting+1], separator); i > 0 { // its space need not fit
 			return i + len(separator)
 		}
 	}
-	if i := strings.LastIndexAny(s[:fitting], ".,:;/)]}"); i >= fitting/2 {
-		return i + 1
+	if head := wordHead.FindStringIndex(s[:fitting+1]); head != nil && head[1] > fitting/2 {
+		return head[1] - 1
 	}
 	return fitting
 }
+
+// wordHead matches a word up to the last place where it may be broken, and one more byte.
+var wordHead = regexp.MustCompile(`^.*([a-z][A-Z]|[.,:;/)\]}]\w)`)
 
 // fittingBytes returns the length in bytes of the longest prefix of s that has at most width columns. The prefix
 // includes the first character even if that is too wide, so that wrapping makes progress.
