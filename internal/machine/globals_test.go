@@ -72,6 +72,7 @@ func TestPackageVariables(t *testing.T) {
 			copied[0], _ = limit, c
 			for settings := range 2 {
 				settings++
+				calls += settings
 			}
 			calls++
 			spec = emptySpec()
