@@ -142,6 +142,26 @@ func TestPinned(t *testing.T) {
 	}
 }
 
+// TestGitIsUntouched checks that a checkpoint changes nothing in .git, also if the program was built in a clean repository.
+func TestGitIsUntouched(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("Git is not installed")
+	}
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(repository, "examples/template"))); err != nil {
+		t.Fatal(err)
+	}
+	script := fmt.Sprintf(`set -e
+		go mod edit -replace=%s=%s; go mod tidy
+		git init -q; git add .; git -c user.name=test -c user.email=test@example.org commit -qm spec
+		go build -buildvcs=true -o %[3]s/program .; cp -R .git %[3]s/git
+		%[3]s/program check --checkpoint notes; diff -r .git %[3]s/git`, module, repository, t.TempDir())
+	if _, err := output(dir, "sh", "-c", script); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // TestWithoutGo checks that the program of a release works without Go and without the source.
 func TestWithoutGo(t *testing.T) {
 	t.Parallel()

@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"encoding/json"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,22 +16,28 @@ import (
 // TestRegressions puts bugs that Ozone and Ratis once had, and absurd fixes, into the specs, and runs the README's recipe
 // for CI. The first command that fails must show the mechanism, since a maintainer sees no other.
 //
-// Each archive in testdata/regressions describes its bug, and has these files:
+// It does the same with the edits of a maintainer in testdata/edits: fixes that are right, partial or harmful, and edits that
+// change no verdict. Each archive describes its case, and has these files:
 //
 //	spec        the name of the spec
+//	command     the arguments of mc, to run in place of the recipe; this file may be missing
 //	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
 //	a Go file   the lines to replace, a line "=>", and the new lines; the name may occur several times
 //
-// Each case compiles mc, so the test runs only with MC_REGRESSIONS=1. .ci/long sets that.
+// Each case compiles mc, so the test runs only with MC_REGRESSIONS=1. .ci/long sets that. A case is skipped if the
+// spec no longer has its lines, since an edit that changes no verdict must fail no test.
 func TestRegressions(t *testing.T) {
-	files, _ := filepath.Glob("testdata/regressions/*.txtar")
-	for _, file := range files {
+	regressions, _ := filepath.Glob("testdata/regressions/*.txtar")
+	edits, _ := filepath.Glob("testdata/edits/*.txtar")
+	fitting := 0
+	for _, file := range append(regressions, edits...) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
 			archive, err := txtar.ParseFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			name, want, overlay := applyEdits(t, archive)
+			fields, overlay := applyEdits(t, archive)
+			fitting++
 			if os.Getenv("MC_REGRESSIONS") == "" {
 				t.Skip("the edits fit; set MC_REGRESSIONS=1 to run the recipe")
 			}
@@ -38,25 +45,31 @@ func TestRegressions(t *testing.T) {
 			if _, err := output(repository, "go", "build", "-overlay", overlay, "-o", program, "./cmd/mc"); err != nil {
 				t.Fatal(err)
 			}
-			for _, command := range [][]string{
+			name := fields["spec"]
+			commands := [][]string{
 				{program, "check", name, "--fix", "on"},
 				{program, "check", name, "--fix", "complete"},
 				{"go", "test", "-overlay", overlay, "./spec/" + strings.ReplaceAll(name, "-", "")},
-			} {
+			}
+			if own := fields["command"]; own != "" {
+				commands = [][]string{append([]string{program}, strings.Fields(own)...)}
+			}
+			got := "the recipe passes"
+			for _, command := range commands {
 				cmd := exec.Command(command[0], command[1:]...)
 				cmd.Dir = repository
-				out, err := cmd.CombinedOutput()
-				if err == nil {
-					continue
+				if out, err := cmd.Output(); err != nil || len(commands) == 1 {
+					got = string(out)
+					break
 				}
-				t.Logf("%s: %v\n%s", strings.Join(command[1:], " "), err, out)
-				if !matchesAll(want, strings.Join(strings.Fields(string(out)), " ")) {
-					t.Errorf("the first command that fails does not match %q", want)
-				}
-				return
 			}
-			t.Error("the recipe passes")
+			if want := strings.Split(fields["want"], "\n"); !matchesAll(want, strings.Join(strings.Fields(got), " ")) {
+				t.Errorf("want %q in:\n%s", want, got)
+			}
 		})
+	}
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "/") && fitting < len(regressions) {
+		t.Errorf("only %d cases still fit the specs; bring the others up to date", fitting)
 	}
 }
 
@@ -66,11 +79,11 @@ func matchesAll(patterns []string, text string) bool {
 			return false
 		}
 	}
-	return len(patterns) > 0
+	return patterns[0] != ""
 }
 
-// applyEdits returns the spec and the patterns of an archive, and a file for go build -overlay with its edits.
-func applyEdits(t *testing.T, archive *txtar.Archive) (name string, want []string, overlay string) {
+// applyEdits returns the files of an archive that are no edits, and a file for go build -overlay with its edits.
+func applyEdits(t *testing.T, archive *txtar.Archive) (fields map[string]string, overlay string) {
 	t.Helper()
 	dir := t.TempDir()
 	write := func(path string, data []byte) {
@@ -78,13 +91,11 @@ func applyEdits(t *testing.T, archive *txtar.Archive) (name string, want []strin
 			t.Fatal(err)
 		}
 	}
-	replace := map[string]string{}
+	fields, replace := map[string]string{}, map[string]string{}
 	for _, f := range archive.Files {
 		switch text := string(f.Data); f.Name {
-		case "spec":
-			name = strings.TrimSpace(text)
-		case "want":
-			want = strings.Split(strings.TrimSpace(text), "\n")
+		case "spec", "command", "want":
+			fields[f.Name] = strings.TrimSpace(text)
 		default:
 			original := filepath.Join(repository, f.Name)
 			edited := filepath.Join(dir, strings.ReplaceAll(f.Name, "/", "-"))
@@ -94,7 +105,7 @@ func applyEdits(t *testing.T, archive *txtar.Archive) (name string, want []strin
 			}
 			before, after, _ := strings.Cut(text, "=>\n")
 			if n := strings.Count(string(source), before); err != nil || n != 1 {
-				t.Fatalf("%s has these lines %d times, want once (%v):\n%s", f.Name, n, err, before)
+				t.Skipf("%s has these lines %d times, want once (%v):\n%s", f.Name, n, err, before)
 			}
 			write(edited, []byte(strings.Replace(string(source), before, after, 1)))
 			replace[original] = edited
@@ -103,5 +114,5 @@ func applyEdits(t *testing.T, archive *txtar.Archive) (name string, want []strin
 	text, _ := json.Marshal(map[string]any{"Replace": replace})
 	overlay = filepath.Join(dir, "overlay.json")
 	write(overlay, text)
-	return name, want, overlay
+	return fields, overlay
 }
