@@ -24,11 +24,8 @@ func CommentsIn(source fs.FS) *Comments {
 	}
 	names, _ := fs.Glob(source, "*.go")
 	for _, name := range names {
-		text, err := fs.ReadFile(source, name)
-		if err != nil {
-			continue
-		}
-		f, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution)
+		text, _ := fs.ReadFile(source, name) // without a text, there are no comments
+		f, _ := parser.ParseFile(token.NewFileSet(), name, string(text), parser.ParseComments)
 		if f != nil { // even with a syntax error
 			c.read(f)
 		}

@@ -295,7 +295,6 @@ func TestAuthor(t *testing.T) {
 	b.open(url+"#spec=handshake", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
 	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("SYN")`)
-	b.click("#fields summary")
 	b.until(`document.querySelector("#fields .changed").textContent.includes("closed → established")`)
 	b.click("#graph summary")
 	b.until(`document.querySelectorAll("#graph .node").length === 6 && document.querySelector("#graph .node.bad")`)
