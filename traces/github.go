@@ -42,17 +42,13 @@ func (t *junitCase) annotation(details string) string {
 	return fmt.Sprintf("::%s %s::%s\n", severity, properties, githubMessageEscapes.Replace(message))
 }
 
-// clip shortens s to at most maxBytes, if possible at a line break, and marks that with an ellipsis.
+// clip shortens s to at most maxBytes, and marks that with an ellipsis.
 func clip(s string, maxBytes int) string {
 	const ellipsis = "…"
 	if len(s) <= maxBytes {
 		return s
 	}
-	s = strings.ToValidUTF8(s[:maxBytes-len(ellipsis)], "")
-	if i := strings.LastIndexByte(s, '\n'); i > 0 {
-		s = s[:i+1]
-	}
-	return s + ellipsis
+	return strings.ToValidUTF8(s[:maxBytes-len(ellipsis)], "") + ellipsis
 }
 
 // GitHub decodes these characters in the message and in the properties of a workflow command.

@@ -83,14 +83,10 @@ func WrapCommand(command string, width int) []string {
 	parts := strings.Split(Escape(command), " --")
 	line, flags := parts[0], parts[1:]
 	var lines []string
-	for i, flag := range flags {
-		room := width
-		if i < len(flags)-1 { // another flag follows, so the line may need a backslash
-			room -= len(continuation)
-		}
+	for _, flag := range flags {
 		// After an odd number of quotes, the " --" is part of a quoted value, which must not be broken.
 		inQuotes := strings.Count(line, "'")%2 == 1
-		if longer := line + " --" + flag; Width(longer) <= room || inQuotes {
+		if longer := line + " --" + flag; Width(longer+continuation) <= width || inQuotes {
 			line = longer
 		} else {
 			lines = append(lines, line+continuation)
