@@ -3,7 +3,6 @@ package machine
 import (
 	"fmt"
 	"path"
-	"slices"
 )
 
 // Assertions is the name of the optional property that no step fails a model.Assert.
@@ -29,12 +28,12 @@ func (f *Fault) Asserts() bool { return f != nil && f.Kind == AssertionFailed &&
 // FailingStep returns b with one more step, which must fail an assertion. The new state is as the effect has left it
 // at the assertion.
 func (m *Machine) FailingStep(b *Behaviour, by Label) *Behaviour {
-	w, last := m.NewWorker(), b.States[b.Steps()]
+	w, last := m.NewWorker(), b.Last()
 	copyWords(w.step, Words(last)) // in case the guard asserts
 	_, _, fault := w.Step(last, by)
 	m.ClearPadding(w.step)
-	return &Behaviour{
-		States: append(slices.Clip(b.States), Bytes(w.step)), Labels: append(slices.Clip(b.Labels), by),
-		Loop: NoLoop, Failure: &fault.Failure,
-	}
+	failing := b.Prefix(b.Steps())
+	failing.Append(by, Bytes(w.step))
+	failing.Failure = &fault.Failure
+	return failing
 }

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 )
@@ -23,12 +24,28 @@ type Behaviour struct {
 // NoLoop is the Loop of a [Behaviour] that is a finite prefix.
 const NoLoop = -1
 
+// NewBehaviour returns the behaviour that has only its first state.
+func NewBehaviour(first []byte) *Behaviour { return &Behaviour{States: [][]byte{first}, Loop: NoLoop} }
+
+// Append adds a step to a copy of the state next.
+func (b *Behaviour) Append(by Label, next []byte) {
+	b.States, b.Labels = append(b.States, slices.Clone(next)), append(b.Labels, by)
+}
+
+// Prefix returns the first n steps, without a loop or fault. Appending to it does not change b.
+func (b *Behaviour) Prefix(n int) *Behaviour {
+	return &Behaviour{States: slices.Clip(b.States[:n+1]), Labels: slices.Clip(b.Labels[:n]), Loop: NoLoop}
+}
+
+// Last returns the last state.
+func (b *Behaviour) Last() []byte { return b.States[b.Steps()] }
+
 // Steps returns the number of steps.
 func (b *Behaviour) Steps() int { return len(b.Labels) }
 
 // Drifts reports whether b is a lasso whose loop closes only up to the view, so that each round has other states.
 func (b *Behaviour) Drifts() bool {
-	return b.Loop != NoLoop && b.Loop < b.Steps() && !bytes.Equal(b.States[b.Loop], b.States[b.Steps()])
+	return b.Loop != NoLoop && b.Loop < b.Steps() && !bytes.Equal(b.States[b.Loop], b.Last())
 }
 
 // Replay checks that the first state of b is initial and that each step is enabled and
@@ -38,7 +55,7 @@ func (m *Machine) Replay(b *Behaviour) error {
 		return fmt.Errorf("%d states and %d steps", len(b.States), len(b.Labels))
 	}
 	if !slices.ContainsFunc(m.Init, func(s []byte) bool { return bytes.Equal(s, b.States[0]) }) {
-		return fmt.Errorf("step 0: the first state is not initial")
+		return errors.New("step 0: the first state is not initial")
 	}
 	w := m.NewWorker()
 	for i, l := range b.Labels {

@@ -161,10 +161,7 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
 	for _, p := range e.properties {
 		once, _ := e.Values(p, state) // the regular check of the property reports its faults
 		if twice, _ := e.Values(p, state); once != twice {
-			return &Fault{
-				Kind: Nondeterministic, Where: "property " + e.Machine.Properties[p].Name, Call: &Call{Kind: CallProperty, Property: p},
-				What: "it was true and false of one state",
-			}
+			return e.Machine.FaultIn(&Call{Kind: CallProperty, Property: p}, Nondeterministic, "it was true and false of one state")
 		}
 	}
 	return nil

@@ -97,22 +97,6 @@ func (f *Fairness) byElement(a *Action) bool {
 	return a.Element != nil && (f.Per == PerInstance || f.Per == a.Params[len(a.Params)-1].Name)
 }
 
-// countConditions returns the number of fairness conditions. If that exceeds MaxConditions, the result may be any
-// number above it: the function avoids building millions of conditions just to count them.
-func (m *Machine) countConditions() int {
-	perInstance := 0 // a part of the conditions that is cheap to count
-	for _, f := range m.Fairness {
-		if f.Per == PerInstance {
-			action := m.Action(f.Actions[0]) // Action.FairEach has declared f, so it names a single action
-			perInstance += m.Actions[action].Instances
-		}
-	}
-	if perInstance > MaxConditions {
-		return perInstance
-	}
-	return len(m.Conditions())
-}
-
 // ConditionFor returns the fairness condition for all instances of an action together. The
 // spec need not declare it.
 func (m *Machine) ConditionFor(action int, s Strength) Condition {

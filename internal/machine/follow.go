@@ -2,50 +2,55 @@ package machine
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 )
 
-// StepError describes the first step of a list of instances that a machine cannot take.
+// StepError describes the first step of a list that a machine cannot take.
 type StepError struct {
-	Step     int // 0 is the initial state, as in Trace.Steps
-	Instance Instance
-
-	// Exactly one of these is set. It is the reason.
-	Unknown string   // a missing action, parameter or value
-	Blocked *Blocker // why the step is not enabled
-	Fault   *Fault   // the spec failed during the step
+	Step    int // 0 is the initial state, as in Trace.Steps
+	Name    string
+	Why     string
+	Blocked bool // whether the step exists, but is not enabled
 }
 
-func (f *StepError) Error() string {
-	at := fmt.Sprintf("step %d, %s", f.Step, f.Instance)
-	switch {
-	case f.Unknown != "":
-		return at + ": " + f.Unknown
-	case f.Fault != nil:
-		return at + ": " + f.Fault.Error()
-	}
-	return fmt.Sprintf("%s, is not possible: %s", at, f.Blocked.Reason)
+func (e *StepError) Error() string {
+	return fmt.Sprintf("step %d, %s, is not possible: %s", e.Step, e.Name, e.Why)
 }
 
-// Follow takes the given steps, starting in the state from. If a step cannot be taken, the
+// Follow takes the named steps, such as "Grant(client=1)", starting in the state from. If a step cannot be taken, the
 // behaviour ends before it, and the error is not nil. Only the last step may fail an assertion.
-func (m *Machine) Follow(from []byte, steps []Instance) (*Behaviour, *StepError) {
-	b := &Behaviour{States: [][]byte{from}, Loop: NoLoop}
-	w := m.NewWorker()
-	for i, in := range steps {
-		l, unknown := m.Find(b.States[i], in)
-		if unknown != "" {
-			return b, &StepError{Step: i + 1, Instance: in, Unknown: unknown}
+func (m *Machine) Follow(from []byte, steps []string) (*Behaviour, *StepError) {
+	b, w := NewBehaviour(from), m.NewWorker()
+	for i, name := range steps {
+		l, exists := m.labelNamed(b.Last(), name)
+		if !exists {
+			return b, &StepError{Step: i + 1, Name: name, Why: "there is no such action, argument or element"}
 		}
-		next, blocked, fault := w.Step(b.States[i], l)
-		if fault.Asserts() && i == len(steps)-1 {
+		next, blocked, fault := w.Step(b.Last(), l)
+		switch {
+		case fault.Asserts() && i == len(steps)-1:
 			return m.FailingStep(b, l), nil
+		case fault != nil:
+			return b, &StepError{Step: i + 1, Name: name, Why: fault.Error()}
+		case blocked != nil:
+			return b, &StepError{Step: i + 1, Name: name, Why: blocked.Reason, Blocked: true}
 		}
-		if blocked != nil || fault != nil {
-			return b, &StepError{Step: i + 1, Instance: in, Blocked: blocked, Fault: fault}
-		}
-		b.States = append(b.States, slices.Clone(next))
-		b.Labels = append(b.Labels, l)
+		b.Append(l, next)
 	}
 	return b, nil
+}
+
+// labelNamed is the inverse of [Machine.Instance]. Values may contain any characters, so it does not parse the name.
+func (m *Machine) labelNamed(state []byte, name string) (_ Label, exists bool) {
+	for _, a := range m.Actions {
+		if !strings.HasPrefix(name, a.Name) {
+			continue
+		}
+		for n := range Label(a.Instances) {
+			if m.Instance(state, a.First+n).String() == name {
+				return a.First + n, true
+			}
+		}
+	}
+	return 0, false
 }

@@ -49,35 +49,16 @@ func jarMachine(t *testing.T, change func(*model.Spec[jar])) *machine.Machine {
 	return m
 }
 
-// steps parses instances such as "Add by=1; Empty".
-func steps(text string) (all []machine.Instance) {
+// steps turns "Add by=1; Empty" into Add(by=1) and Empty.
+func steps(text string) (all []string) {
 	for _, one := range strings.FieldsFunc(text, func(r rune) bool { return r == ';' }) {
-		words := strings.Fields(one)
-		in := machine.Instance{Action: words[0]}
-		for _, w := range words[1:] {
-			name, value, _ := strings.Cut(w, "=")
-			in.Args = append(in.Args, machine.Arg{name, value})
+		name, argument, has := strings.Cut(strings.TrimSpace(one), " ")
+		if has {
+			name += "(" + argument + ")"
 		}
-		all = append(all, in)
+		all = append(all, name)
 	}
 	return all
-}
-
-func TestFind(t *testing.T) {
-	m := jarMachine(t, func(*model.Spec[jar]) {})
-	for l := range m.Instances {
-		if got, unknown := m.Find(m.Init[0], m.Instance(nil, machine.Label(l))); got != machine.Label(l) || unknown != "" {
-			t.Errorf("%s: got %d, %q, want %d", m.Instance(nil, machine.Label(l)), got, unknown, l)
-		}
-	}
-	for text, want := range map[string]string{
-		"Ad by=1": "there is no action Ad", "Add": "Add has the parameters (by)", "Add of=1": "Add has the parameters (by)",
-		"Add by=1 to=2": "Add has the parameters (by)", "Add by=3": "there is no by 3, only 1, 2",
-	} {
-		if _, got := m.Find(m.Init[0], steps(text)[0]); got != want {
-			t.Errorf("%s: got %q, want %q", text, got, want)
-		}
-	}
 }
 
 // TestMisfit takes steps on changed machines.
@@ -101,10 +82,11 @@ func TestMisfit(t *testing.T) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return s.N > 2 }, func(s *jar) { s.N = 0 })
 		}, steps: 1, want: `step 2, Empty, is not possible: its guard is false`},
 		{name: "unknown", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) { s.Actions = s.Actions[:1] }, steps: 1,
-			want: "step 2, Empty: there is no action Empty"},
+			want: "step 2, Empty, is not possible: there is no such action, argument or element"},
+		{name: "value", take: "Add by=3", change: plain, want: "step 1, Add(by=3), is not possible: there is no such action, argument or element"},
 		{name: "fault", take: "Add by=2; Empty", change: func(s *model.Spec[jar]) {
 			s.Actions[1] = model.Act("Empty", func(s *jar) bool { return true }, func(s *jar) { panic("broken") })
-		}, steps: 1, want: "step 2, Empty: Empty: panic: broken"},
+		}, steps: 1, want: "step 2, Empty, is not possible: Empty: panic: broken"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := jarMachine(t, c.change)
@@ -223,7 +205,7 @@ func TestFollowSaved(t *testing.T) {
 	m, err := model.Define("raw", "", func(*model.Config) *model.Spec[state] {
 		return &model.Spec[state]{
 			Init: []state{{V: 0xfd}},
-			Actions: []model.Action[state]{model.Act1("Put", model.Values[raw]("v", 0xfe, 0xff),
+			Actions: []model.Action[state]{model.Act1("Put", model.Values[raw]("v", 'a', 0xff),
 				func(s *state, v raw) bool { return s.V != v }, func(s *state, v raw) { s.V = v })},
 		}
 	}).Machine(model.Selection{})
@@ -243,10 +225,10 @@ func TestFollowSaved(t *testing.T) {
 	if err := json.Unmarshal(text, saved); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := saved.Steps[1].Fields[0], (result.Field{Name: "V", Value: `x\xff`}); !reflect.DeepEqual(got, want) {
+	if got, want := saved.Steps[1].Fields[0], (result.Field{Name: "V", Value: "x\uFFFD"}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if _, misfit := m.Follow(m.Init[0], saved.Instances()); misfit != nil {
+	if _, misfit := m.Follow(m.Init[0], []string{saved.Steps[1].Instance.String()}); misfit != nil {
 		t.Errorf("the saved trace does not fit: %v", misfit)
 	}
 }

@@ -56,7 +56,7 @@ func layoutOf(t reflect.Type) (layout, error) {
 	masks := make([]uint64, words)
 	used := Bytes(masks)
 	l.integers = make([]integerWord, words)
-	for _, f := range appendLeaves(nil, t, 0, false) {
+	for _, f := range Leaves(t) {
 		for i := range f.Type.Size() {
 			used[f.Offset+i] = 0xff
 		}
@@ -112,15 +112,18 @@ func describeKind(t reflect.Type) string {
 	return t.String()
 }
 
-// leaf is an integer or a boolean in a state.
-type leaf struct {
+// Leaf is an integer or a boolean in a state.
+type Leaf struct {
 	StateField      // without a name
 	mayWrap    bool // whether it is a boolean, or lies in a field with the tag wrap:"ok"
 }
 
+// Leaves returns the leaves of a value of type t, in order of declaration.
+func Leaves(t reflect.Type) []Leaf { return appendLeaves(nil, t, 0, false) }
+
 // appendLeaves appends the leaves of a value of type t at an offset in the state. Blank fields count as padding,
 // because Go's == ignores them.
-func appendLeaves(all []leaf, t reflect.Type, offset uintptr, mayWrap bool) []leaf {
+func appendLeaves(all []Leaf, t reflect.Type, offset uintptr, mayWrap bool) []Leaf {
 	switch t.Kind() {
 	case reflect.Array:
 		for i := range uintptr(t.Len()) {
@@ -133,7 +136,7 @@ func appendLeaves(all []leaf, t reflect.Type, offset uintptr, mayWrap bool) []le
 			}
 		}
 	default:
-		return append(all, leaf{StateField{Offset: offset, Type: t}, mayWrap || !IsInteger(t)})
+		return append(all, Leaf{StateField{Offset: offset, Type: t}, mayWrap || !IsInteger(t)})
 	}
 	return all
 }

@@ -427,7 +427,7 @@ func TestFaults(t *testing.T) {
 		want   string
 	}{
 		{"panicking effect", model.Act("A", yes, func(s *lock) { panic("boom") }), machine.Panicked, "A: panic: boom"},
-		{"panic of two lines", model.Act("A", yes, func(s *lock) { panic("boom\nboom \xff") }), machine.Panicked, `A: panic: boom\nboom \xff at `},
+		{"panic of two lines", model.Act("A", yes, func(s *lock) { panic("boom\nboom \xff") }), machine.Panicked, "A: panic: boom\\nboom \uFFFD at "},
 		{"panicking guard", model.Act("A", func(s *lock) bool { panic("boom") }, full), machine.Panicked, "A: panic: boom"},
 		{"index out of range", model.Act1("A", model.Values("c", 7), func(s *lock, c int) bool { return s.Holder[c] }, func(*lock, int) {}),
 			machine.Panicked, "A(c=7): panic: index out of range [7] with length 3"},

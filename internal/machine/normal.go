@@ -44,7 +44,7 @@ func (m *Machine) Normal(state []byte) (normal []byte) {
 func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	e := m.NewEvaluator(nil)
 	first := slices.IndexFunc(m.Init, func(s []byte) bool { return bytes.Equal(m.Normal(s), normal[0]) })
-	b := &Behaviour{States: [][]byte{m.Init[max(first, 0)]}}
+	b := NewBehaviour(m.Init[max(first, 0)])
 	var owed []Condition
 	if m.Spec.View != nil {
 		owed = m.Conditions()
@@ -77,7 +77,7 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool {
 	m := e.Machine
 	for _, target := range normal {
-		from, steps := b.States[b.Steps()], e.steps
+		from, steps := b.Last(), e.steps
 		steps.Truncate(0)
 		_ = e.Expand(from, steps) // after a fault there are no steps
 		best := -1
@@ -97,7 +97,7 @@ func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool
 		if best < 0 {
 			return false
 		}
-		b.States, b.Labels = append(b.States, slices.Clone(steps.State(best))), append(b.Labels, steps.Labels[best])
+		b.Append(steps.Labels[best], steps.State(best))
 	}
 	return true
 }

@@ -19,7 +19,7 @@ type integerWord struct {
 
 // add adds an integer in the word, unless it may wrap. It stores the bit instead of shifting it into place, so that it
 // works for any byte order.
-func (w *integerWord) add(f leaf) {
+func (w *integerWord) add(f Leaf) {
 	if f.mayWrap {
 		return
 	}
@@ -66,8 +66,8 @@ func (m *Machine) OverflowFault(state []byte) *Fault {
 	if !m.NearOverflow(state) {
 		return nil
 	}
-	all := appendLeaves(nil, m.Spec.State, 0, false)
-	f := all[slices.IndexFunc(all, func(f leaf) bool {
+	all := Leaves(m.Spec.State)
+	f := all[slices.IndexFunc(all, func(f Leaf) bool {
 		var alone integerWord
 		alone.add(f)
 		return alone.inMargin(Words(state)[alone.word]) != 0

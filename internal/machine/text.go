@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"unicode/utf8"
 )
 
 var stringer = reflect.TypeFor[fmt.Stringer]()
@@ -62,24 +61,8 @@ func appendFields(fields []string, outer reflect.Type, path string, v reflect.Va
 	return fields
 }
 
-// Escape replaces bytes that are not valid UTF-8 by escapes such as \xff. JSON cannot
-// represent them, and a saved trace must stay comparable with its behaviour.
-func Escape(s string) string {
-	if utf8.ValidString(s) {
-		return s
-	}
-	var b strings.Builder
-	for len(s) > 0 {
-		r, n := utf8.DecodeRuneInString(s)
-		if r == utf8.RuneError && n == 1 {
-			fmt.Fprintf(&b, `\x%02x`, s[0])
-		} else {
-			b.WriteString(s[:n])
-		}
-		s = s[n:]
-	}
-	return b.String()
-}
+// Escape replaces bytes that are not valid UTF-8, which JSON cannot represent.
+func Escape(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 // Collection is a kind of collection of package model.
 type Collection uint8

@@ -96,7 +96,7 @@ func (t *Tree) Step(i int) (by Label, from int) { return t.states.Labels[i], t.f
 
 // PathTo returns the steps from a root to the i-th state.
 func (t *Tree) PathTo(i int) *Behaviour {
-	b := &Behaviour{States: [][]byte{t.State(i)}, Loop: NoLoop}
+	b := NewBehaviour(t.State(i))
 	for by, from := t.Step(i); from != noParent; by, from = t.Step(from) {
 		b.States, b.Labels = append(b.States, t.State(from)), append(b.Labels, by)
 	}
