@@ -2,8 +2,6 @@ package cli
 
 import "slices"
 
-
-
 // mapSlice returns the result of f for each element.
 func mapSlice[T, R any](list []T, f func(T) R) []R {
 	var results []R
