@@ -159,13 +159,6 @@ var specErrors = []struct {
 	{"action that is never enabled", "action Burst is never enabled in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Burst", func(s *S) bool { return s.N == 7 || !bad && s.N == 2 }, func(s *S) { s.N = 3 }))
 	}},
-	{"action that stutters", "action Rest changes no state in the default scenario", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act("Rest", func(s *S) bool { return s.N == 2 }, func(s *S) {
-			if !bad {
-				s.N = 3
-			}
-		}))
-	}},
 	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
 	}},

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"math/bits"
 	"sync/atomic"
 )
 
@@ -22,12 +21,4 @@ func (b Bits) Add(n uint64) {
 	if !b.Has(n) {
 		atomic.OrUint64(&b[n/64], 1<<(n%64))
 	}
-}
-
-// Count returns the size of the set.
-func (b Bits) Count() (n uint64) {
-	for _, w := range b {
-		n += uint64(bits.OnesCount64(w))
-	}
-	return n
 }
