@@ -7,10 +7,9 @@ import (
 
 // StepError describes the first step of a list that a machine cannot take.
 type StepError struct {
-	Step    int // 0 is the initial state, as in Trace.Steps
-	Name    string
-	Why     string
-	Blocked bool // whether the step exists, but is not enabled
+	Step int // 0 is the initial state, as in Trace.Steps
+	Name string
+	Why  string
 }
 
 func (e *StepError) Error() string {
@@ -33,7 +32,7 @@ func (m *Machine) Follow(from []byte, steps []string) (*Behaviour, *StepError) {
 		case fault != nil:
 			return b, &StepError{Step: i + 1, Name: name, Why: fault.Error()}
 		case blocked != nil:
-			return b, &StepError{Step: i + 1, Name: name, Why: blocked.Reason, Blocked: true}
+			return b, &StepError{Step: i + 1, Name: name, Why: blocked.Reason}
 		}
 		b.Append(l, next)
 	}

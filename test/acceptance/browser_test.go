@@ -255,7 +255,7 @@ func TestOtherWays(t *testing.T) {
 	b.until(`(document.querySelector("#fix").click(), true)`)
 	b.until(`document.querySelector("#fix[aria-checked=true]") && !document.querySelector("#verdict .searching")`)
 	b.open(url+"#spec=install-snapshot&initial=0", 1400)
-	b.click("#violate")
+	b.click("#verdict a") // back to the counterexample
 	b.until(`document.querySelector("#verdict.bad")`)
 	b.open(url+"#spec=install-snapshot&initial=0&step=SendHeartbeat&at=-5&property=NeverStuckInstalled", 400)
 	b.until(`document.querySelector("#verdict.bad a")`)

@@ -16,7 +16,7 @@ func TestQuintReadsITF(t *testing.T) {
 		t.Skip("Quint is not installed: ", err)
 	}
 	for args, want := range map[string]string{
-		"dekker": `"Line", Map(Tup(0, "looking"), Tup(1, "looking")), "Turn", 0, ` +
+		"dekker": `"Line", List("looking", "looking"), "Turn", 0, ` +
 			`"mbt::actionTaken", "Retry", "mbt::nondetPicks", Rec("proc", variant("Some", 1))`,
 		"paxos --set quorum=1": `Tup(Rec("Acceptor", 1, "Ballot", 1, "Kind", "vote", "Last", 0, "Value", 0), 1)`,
 		"install-snapshot":     `"AcceptedAppends", List(`,

@@ -261,7 +261,7 @@ func (p *page) console(text string) string {
 		case elided && matches(got, want), got == want:
 		case *update && !elided:
 			want = got
-		case !*update && editedSpec.MatchString(got) && slices.Equal(verdictLines(got), verdictLines(want)):
+		case editedSpec.MatchString(got) && slices.Equal(verdictLines(got), verdictLines(want)):
 		default:
 			p.Errorf("$ %s\nprints\n%s\nwant\n%s", command, got, want)
 		}
@@ -336,7 +336,7 @@ func TestLinks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return code.ReplaceAllString(block.ReplaceAllString(string(text), ""), "")
+		return code.ReplaceAllString(fenced.ReplaceAllString(string(text), ""), "")
 	}
 	for _, file := range append(files, filepath.Join(repository, "AGENTS.md"),
 		filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
@@ -355,6 +355,7 @@ func TestLinks(t *testing.T) {
 }
 
 var (
+	fenced      = regexp.MustCompile("(?sm)^ *```.*?^ *```$") // also in a list
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	notInAnchor = regexp.MustCompile(`[^\w -]`)
 )
