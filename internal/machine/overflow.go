@@ -34,9 +34,8 @@ func (w *integerWord) add(f Leaf) {
 	}
 }
 
-// inMargin returns the highest bit of each integer in the word x that is in its margin.
-// Such an integer begins with the bits 111, or
-// if it is signed, with 011 or 100.
+// inMargin returns the highest bit of each integer in the word x that is in its margin. Such an integer begins with
+// the bits 111, or if it is signed, with 011 or 100.
 func (w integerWord) inMargin(x uint64) uint64 {
 	return w.unsigned&x&(x<<1)&(x<<2) | w.signed&(x^x<<1)&(x^x<<2)
 }
