@@ -56,9 +56,11 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	// Poll several times per timeout, so that the call is found soon after it. Very frequent polls would waste time.
 	const pollsPerTimeout = 16
 	interval := max(timeout/pollsPerTimeout, time.Millisecond)
-	tick := time.Tick(min(interval, timeout))  // never delivers if the timeout is 0, which means no limit
+	interval = min(interval, timeout)
+	tick := time.Tick(interval)                // never delivers if the timeout is 0, which means no limit
 	lastNumber := make([]uint64, len(workers)) // of each worker, at the last poll
-	since := make([]time.Time, len(workers))   // when a poll first saw that number
+	// The duration of a call is counted in polls. So time in which the whole process was stopped does not count.
+	waited := make([]time.Duration, len(workers))
 	for {
 		select {
 		case <-done:
@@ -67,10 +69,11 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 		}
 		for i, w := range workers {
 			number, calling := w.Progress()
+			waited[i] += interval
 			switch {
-			case !calling || number != lastNumber[i] || since[i].IsZero():
-				lastNumber[i], since[i] = number, time.Now()
-			case time.Since(since[i]) > timeout:
+			case !calling || number != lastNumber[i]:
+				lastNumber[i], waited[i] = number, 0
+			case waited[i] > timeout:
 				// The result is nil if the call has ended just now.
 				if c := w.Calling(); c != nil {
 					return c
