@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"mc/checker/internal/bfs"
 	"mc/internal/machine"
@@ -111,8 +112,11 @@ func TestLassoEndsALargeSearch(t *testing.T) {
 	}
 }
 
-// TestLassoAtALimit ends searches before they look back for the first time.
-func TestLassoAtALimit(t *testing.T) {
+// TestLassoAtALimit ends searches before they look back for the first time. The clock is simulated, so the grace
+// period after the interrupt does not run out.
+func TestLassoAtALimit(t *testing.T) { synctest.Test(t, testLassoAtALimit) }
+
+func testLassoAtALimit(t *testing.T) {
 	interrupt := errors.New("interrupt")
 	for name, limit := range map[string]Options{
 		"states": {MaxStates: 10_000}, "depth": {MaxDepth: 16}, "memory": {MaxMemory: 1 << 19}, "interrupt": {},
@@ -123,6 +127,7 @@ func TestLassoAtALimit(t *testing.T) {
 			m := idleGrid(t, 3, func() {
 				if expansions.Add(1) == 10_000 && name == "interrupt" {
 					cancel(interrupt)
+					synctest.Wait() // until the search has noticed
 				}
 			})
 			o := limit

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mc/checker"
@@ -48,7 +49,7 @@ func (l *line) here() bool {
 }
 
 // vetted returns the diagnostics for a spec that spoil has changed.
-func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
+func vetted(t *testing.T, spoil func(s spec)) (found []vet.Diagnostic) {
 	t.Helper()
 	e := model.Define("s", "", func(c *model.Config) *model.Spec[S] {
 		limit := Number(c.Int("limit", 2, 1, 3, "comings"))
@@ -75,22 +76,21 @@ func vetted(t *testing.T, spoil func(s spec)) []vet.Diagnostic {
 		spoil(spec{s, c})
 		return s
 	})
-	timeout := time.Minute // never reached, even on a busy machine
-	if strings.Contains(t.Name(), "does_not_end") {
-		timeout = 50 * time.Millisecond
-	}
-	r := vet.Spec(t.Context(), e, checker.Options{StepTimeout: timeout})
-	if len(r.Incomplete) > 0 && len(r.Diagnostics) == 0 {
-		t.Errorf("incomplete: %v", r.Incomplete)
-	}
-	return r.Diagnostics
+	synctest.Test(t, func(t *testing.T) { // only a step that sleeps can reach the timeout
+		r := vet.Spec(t.Context(), e, checker.Options{StepTimeout: 50 * time.Millisecond})
+		if len(r.Incomplete) > 0 && len(r.Diagnostics) == 0 {
+			t.Errorf("incomplete: %v", r.Incomplete)
+		}
+		found = r.Diagnostics
+		time.Sleep(24 * time.Hour) // until such a step has returned
+	})
+	return found
 }
 
-// Variables outside the state, and a guard, for specErrors.
+// A variable outside the state, and a guard, for specErrors.
 var (
-	cities  = map[string]int{"Ulm": 1, "Bonn": 2, "Kiel": 3}
-	started = time.Now()
-	up      = func(s *S) bool { return s.N < 2 }
+	cities = map[string]int{"Ulm": 1, "Bonn": 2, "Kiel": 3}
+	up     = func(s *S) bool { return s.N < 2 }
 )
 
 // specErrors lists the errors that vet must find.
@@ -137,7 +137,8 @@ var specErrors = []struct {
 	{"time", "Rise: not deterministic", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
 			s.N = 2
-			if bad && time.Since(started)/time.Microsecond%2 == 0 {
+			time.Sleep(time.Microsecond)
+			if bad && time.Now().UnixMicro()%2 == 0 {
 				s.N = 3
 			}
 		}))
@@ -211,9 +212,8 @@ var specErrors = []struct {
 	}},
 	{"step that does not end", "Rise: does not return: more than 50ms, in the state", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.act(model.Act("Rise", up, func(s *S) {
-			for end := time.Now().Add(time.Second); bad && s.N == 1 && time.Now().Before(end); {
-				time.Sleep(testenv.Size(time.Millisecond, 0))
-				runtime.Gosched()
+			if bad && s.N == 1 {
+				time.Sleep(time.Minute)
 			}
 			s.N = 2
 		}))
@@ -223,7 +223,6 @@ var specErrors = []struct {
 // TestSpecErrors checks that each error is reported with its line, and nothing else, and that there is no diagnostic
 // without the error. The line is the one that calls l.here.
 func TestSpecErrors(t *testing.T) {
-	started = time.Now()
 	for _, c := range specErrors {
 		t.Run(c.name, func(t *testing.T) {
 			var l line

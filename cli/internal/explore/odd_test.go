@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mc/internal/describe/plain"
@@ -135,10 +136,15 @@ func TestMemory(t *testing.T) {
 	}
 }
 
+func TestMain(m *testing.M) {
+	stepTimeout = 10 * time.Minute // only a hang reaches it
+	m.Run()
+}
+
 // TestHangs checks that a step that does not return is reported by a search, and by the successors of its state.
-func TestHangs(t *testing.T) {
-	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
-	stepTimeout = 200 * time.Millisecond
+func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
+
+func testHangs(t *testing.T) {
 	type state struct{ N uint8 }
 	specs := []*model.Entry{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
