@@ -28,10 +28,12 @@ type searcher struct {
 	worst    exitReason      // of all searches so far
 }
 
+var defaultStepTimeout = 10 * time.Second // tests raise it
+
 // newSearcher adds the flags for limits to a command.
 func newSearcher(a *app, fs *pflag.FlagSet) *searcher {
 	c := &searcher{app: a}
-	c.Options = checker.Options{MaxMemory: DefaultMemory(), StepTimeout: 10 * time.Second, Traces: true}
+	c.Options = checker.Options{MaxMemory: DefaultMemory(), StepTimeout: defaultStepTimeout, Traces: true}
 	o := &c.Options
 	fs.Func("workers", "search with `N` goroutines (default one per core)", numberParser(&o.Workers, 1, 1024))
 	fs.Func("max-states", "stop after `N` distinct states", numberParser(&o.MaxStates, 1, math.MaxUint64))
