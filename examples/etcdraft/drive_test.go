@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strconv"
 	"testing"
+	"time"
 
 	lib "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -40,7 +41,8 @@ func TestDrive(t *testing.T) {
 				settings[s.Name] = s.Value
 			}
 			modeltest.Drive(t, raft.Entry, modeltest.Adapter[*cluster, raft.State]{
-				On: on,
+				Timeout: 5 * time.Minute, // only a hang reaches it
+				On:      on,
 				New: func(t testing.TB, initial raft.State) *cluster {
 					servers := 3                                  // in all scenarios, with those that may join
 					room, _ := strconv.Atoi(settings["messages"]) // the value of an integer setting

@@ -4,6 +4,7 @@ package grpc
 
 import (
 	"testing"
+	"time"
 
 	"google.golang.org/grpc/balancer"
 	"google.golang.org/grpc/connectivity"
@@ -68,7 +69,8 @@ func (s *system) change(i uint8, to connectivity8) (channel connectivity8) {
 
 func TestChannel(t *testing.T) {
 	modeltest.Drive(t, model.Define("channel", "the state of a channel with two connections", spec), modeltest.Adapter[*system, State]{
-		New: func(_ testing.TB, s State) *system { return &system{State: s} },
-		Do:  modeltest.Steps{"Change": (*system).change},
+		Timeout: 5 * time.Minute, // only a hang reaches it
+		New:     func(_ testing.TB, s State) *system { return &system{State: s} },
+		Do:      modeltest.Steps{"Change": (*system).change},
 	})
 }

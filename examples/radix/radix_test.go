@@ -4,6 +4,7 @@ package radix
 
 import (
 	"testing"
+	"time"
 
 	iradix "github.com/hashicorp/go-immutable-radix/v2"
 
@@ -68,7 +69,8 @@ func (s *system) read() (r State) {
 
 func TestTree(t *testing.T) {
 	modeltest.Drive(t, model.Define("tree", "a tree whose keys can be watched", spec), modeltest.Adapter[*system, State]{
-		New: func(testing.TB, State) *system { s := &system{Tree: iradix.New[int]()}; s.begin(); return s },
+		Timeout: 5 * time.Minute, // only a hang reaches it
+		New:     func(testing.TB, State) *system { s := &system{Tree: iradix.New[int]()}; s.begin(); return s },
 		Do: modeltest.Steps{
 			"Watch":        func(s *system, k Key) { s.watched[k], _, _ = s.Root().GetWatch(k.path()) },
 			"Insert":       func(s *system, k Key) { s.txn.Insert(k.path(), 1) },

@@ -24,7 +24,7 @@ import (
 )
 
 // patience is the maximum time for the page to react on a busy machine.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 // tab is a tab of a browser. It records all errors.
 type tab struct {
@@ -50,7 +50,7 @@ func browser(t *testing.T) *tab {
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewExecAllocator(ctx, options...)
 	t.Cleanup(cancel)

@@ -22,6 +22,9 @@ func TestExamples(t *testing.T) {
 	run := func(args ...string) (string, int) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
+		if args[0] == "help" { // its output is needed
+			ctx = t.Context()
+		}
 		folder := dir
 		if i := slices.Index(args, "--out"); i > 0 && args[0] == "explore" { // needs the source
 			args[i+1], folder = filepath.Join(dir, args[i+1]), repository

@@ -8,11 +8,14 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"reflect"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -27,8 +30,33 @@ var update = flag.Bool("update", false, "update the expected output of commands,
 // that the environment variable SPECS names.
 func TestMain(m *testing.M) {
 	testscript.Main(tests{m}, map[string]func(){
-		"mc": func() { os.Exit(cli.Main(specSets()[os.Getenv("SPECS")])) },
+		"mc": func() {
+			run := func() { os.Exit(cli.Main(specSets()[os.Getenv("SPECS")])) }
+			if simulated {
+				inBubble(run)
+			}
+			run()
+		},
 	})
+}
+
+// simulated reports whether mc runs with the clock of testing/synctest. Then time passes only while a spec sleeps, so a
+// slow machine reaches no timeout and changes no output. Such a process cannot handle signals.
+var simulated = os.Getenv("CLOCK") == "simulated"
+
+// passTime advances the simulated clock, which stands still during a computation.
+func passTime() {
+	if simulated {
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// inBubble calls f in a bubble, and does not return. Only a test can start a bubble.
+func inBubble(f func()) {
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // the first call starts goroutines, which must be outside
+	_ = flag.CommandLine.Parse(nil)                      // the arguments are for f
+	test := func(t *testing.T) { synctest.Test(t, func(*testing.T) { f() }) }
+	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "mc", F: test}}, nil, nil)
 }
 
 // specSets returns the specs for each value of SPECS.

@@ -72,7 +72,8 @@ var (
 	qualifier = regexp.MustCompile(`\b(\w+)\.[A-Z]`)
 	runLine   = regexp.MustCompile(`(?m)^ *- run: (.*)$`)
 	code      = regexp.MustCompile("`[^`]+`")
-	trailing  = regexp.MustCompile(`(?m) +$`) // go test indents empty lines
+	trailing  = regexp.MustCompile(`(?m) +$`)                                                        // go test indents empty lines
+	costs     = regexp.MustCompile(`(?m)^ +\d+ s, [\d,]+\s+generated\s+states/s(;[^;]*?\sbytes)?\n`) // of a slow search
 	seconds   = regexp.MustCompile(`(?m)^(ok .*\t)(\(cached\)|[0-9.]+s)$`)
 )
 
@@ -238,6 +239,7 @@ func (p *page) run(line string) (string, error) {
 	cmd.Dir = p.dir
 	cmd.Env = append(os.Environ(), "GOFLAGS="+goFlags, "GOWORK=off", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := cmd.Output()
+	out = costs.ReplaceAll(out, nil)
 	return seconds.ReplaceAllString(trailing.ReplaceAllString(string(out), ""), "${1}0.1s"), err
 }
 

@@ -23,6 +23,10 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "interrupt": interrupt},
+		Setup: func(env *testscript.Env) error {
+			env.Setenv("CLOCK", "simulated")
+			return nil
+		},
 	})
 }
 
@@ -56,14 +60,14 @@ func interrupt(ts *testscript.TestScript, _ bool, args []string) {
 	if signal.Ignored(syscall.SIGHUP) { // the command would ignore it too, as under nohup
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
-	cmd := exec.Command("mc", args[2:]...)
+	cmd := exec.Command("mc", append(args[2:], "--step-timeout=0")...)
 	cmd.Dir = ts.MkAbs(".")
 	cmd.Env = append(os.Environ(), "STUCK="+ts.Getenv("STUCK"), "SAY_STARTED=started\n")
 	cmd.Stdout = ts.Stdout()
 	stderr, err := cmd.StderrPipe()
 	ts.Check(err)
 	ts.Check(cmd.Start())
-	defer time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() }).Stop()
+	defer time.AfterFunc(5*time.Minute, func() { _ = cmd.Process.Kill() }).Stop()
 	r := bufio.NewReader(stderr)
 	for line := ""; line != "started\n"; {
 		line, err = r.ReadString('\n')
@@ -76,6 +80,13 @@ func interrupt(ts *testscript.TestScript, _ bool, args []string) {
 			time.Sleep(time.Duration(j) * 2 * time.Millisecond) // the system merges equal pending signals
 			ts.Check(cmd.Process.Signal(signals[name]))
 		}
+	}
+	if _, last, ok := strings.Cut(args[1], ","); ok { // a process that was slow has counted both as one
+		go func() {
+			for cmd.Process.Signal(signals[last]) == nil {
+				time.Sleep(200 * time.Millisecond)
+			}
+		}()
 	}
 	_, err = io.Copy(ts.Stderr(), r)
 	ts.Check(err)

@@ -171,6 +171,7 @@ var endless = model.Define("endless", "a grid without an end", func(*model.Confi
 				if stuck {
 					select {}
 				}
+				passTime()
 				return true
 			}, func(s *Grid) { s.X++ }),
 			model.Act("Up", func(*Grid) bool { return true }, func(s *Grid) { s.Y++ }),
@@ -189,6 +190,7 @@ var spins = counting("spins", "counts forever in a guard", func(c *model.Config,
 	s.Actions[1] = model.Act1("Reset", model.Values("to", "zero", "one"), func(s *Small, to string) bool {
 		for s.N == 3 && to == "one" && !gently {
 			runtime.Gosched()
+			passTime()
 		}
 		return s.N == 3
 	}, func(s *Small, _ string) { s.N = 0 })
