@@ -129,7 +129,7 @@ func TestAssertion(t *testing.T) {
 		"Holds":           func(t testing.TB) { Holds(t, e, model.Selection{}, "Small") },
 		"Drive":           func(t testing.TB) { Drive(t, e, adapter(0)) },
 		"Drive in a walk": func(t testing.TB) { Drive(t, e, adapter(1)) },
-		"Replay":          func(t testing.TB) { Replay(t, e, adapter(0), "Up", "Up", "Up") },
+		"Replay":          func(t testing.TB) { Replay(t, e, adapter(0), "Up", "Up", "Up", "Up") },
 	} {
 		if got := reported(t, test); !got.failed || !strings.Contains(got.text.String(), `"below three" fails`) {
 			t.Errorf("%s: got %q, want a failed assertion", name, got.text.String())
