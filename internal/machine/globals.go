@@ -45,7 +45,8 @@ func ValidateBuild(build any, defined Site) error {
 		}
 		for _, v := range assignedGlobals(file, found, map[ast.Node]bool{nil: true}) {
 			errs = append(errs, fmt.Errorf("%s:%d: build assigns to the package variable %s, which all scenarios would share; "+
-				"use a local variable of build, or a field of the state", fileOf(f.Name(), path), lines.Position(v.Pos()).Line, v.Name))
+				"use a field of the state, or a local variable of the function that assigns it; "+SharedVariables,
+				fileOf(f.Name(), path), lines.Position(v.Pos()).Line, v.Name))
 		}
 	}
 	return errors.Join(errs...)
