@@ -27,8 +27,8 @@ func ExampleMain() {
 	//   ✓ Lit         reachable, 1 step
 	//   ✓ NoDeadlock  holds
 	//
-	//   2 distinct states, 3 generated, depth 2; complete
+	//   2 distinct states, 3 generated, depth 2; complete; no assertion fails
 	//
-	// All 2 checks pass.
+	// No violation.
 	// 0
 }

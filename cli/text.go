@@ -53,12 +53,3 @@ func (t textWriter) definition(indent, column int, term string, parts ...string)
 func isTerminal(f *os.File) bool {
 	return term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb"
 }
-
-// twoColumns prints a text, and another that ends at the right edge: in the same line if there is room.
-func (t textWriter) twoColumns(left, right string) {
-	if plain.Width(left+"  "+right) > columns {
-		fmt.Fprintln(t.w, plain.Escape(left))
-		left = ""
-	}
-	fmt.Fprintln(t.w, plain.Escape(plain.PadRight(left, columns-plain.Width(right))+right))
-}

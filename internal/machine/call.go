@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"time"
 )
 
 // Call is a call of a spec's function that has not returned.
@@ -29,7 +28,7 @@ const (
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
-		return m.nameOfStep(c)
+		return m.Instance(c.State, c.Label).String()
 	case CallWithin:
 		return whereWithin
 	case CallTerminal:
@@ -40,24 +39,6 @@ func (m *Machine) Where(c *Call) string {
 		return "property " + m.Properties[c.Property].Name
 	}
 	return WhereRename
-}
-
-// nameOfStep returns the action and the arguments of a call of the kind CallStep.
-//
-// An argument may be an element of a collection in the state. Finding that element calls the spec, and that may be the
-// very call that does not return. So after a second, nameOfStep settles for the element's place in the collection.
-func (m *Machine) nameOfStep(c *Call) string {
-	if m.Actions[m.ActionOf(c.Label)].Element == nil {
-		return m.Instance(nil, c.Label).String()
-	}
-	withElement := make(chan Instance, 1)
-	go func() { withElement <- m.Instance(c.State, c.Label) }()
-	select {
-	case in := <-withElement:
-		return in.String()
-	case <-time.After(time.Second):
-		return m.Instance(nil, c.Label).String()
-	}
 }
 
 const (

@@ -13,7 +13,7 @@ import (
 
 // A known bug that names something that its spec lacks would silently select fewer checks, so it is a spec error.
 
-// validateBugs returns an error for the first known bug that is declared twice or names no scenario of the spec.
+// validateBugs returns an error for the first known bug that is declared twice, is incomplete, or names an unknown scenario.
 func validateBugs(e *model.Entry) error {
 	defaults := catalog.DefaultScenarios(e)
 	for i, b := range e.Bugs {
@@ -27,6 +27,10 @@ func validateBugs(e *model.Entry) error {
 			if ScenarioNamed(e, name).Name == "" {
 				return bugError(e, b, "there is no scenario %s", name)
 			}
+		}
+		if len(b.Breaks) > 0 && len(b.Fix) == 0 {
+			return bugError(e, b, "Breaks needs a Fix; if none is known, make the property optional, "+
+				"and show the bug in a scenario that is not a default one")
 		}
 		for _, scenarios := range b.Breaks {
 			if i := slices.IndexFunc(scenarios, func(name string) bool { return !slices.Contains(defaults, name) }); i >= 0 {

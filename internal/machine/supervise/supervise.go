@@ -86,8 +86,21 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 // faultOf returns the fault for a call that did not return. Its text names the state, after the prefix.
 func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, prefix string) *machine.Fault {
 	return &machine.Fault{
-		Kind: kind, Where: m.Where(call), What: prefix + "in the state " + fieldsText(m, call.State),
+		Kind: kind, Where: where(m, call), What: prefix + "in the state " + fieldsText(m, call.State),
 		Call: call, Label: call.Label, InStep: call.Kind == machine.CallStep,
+	}
+}
+
+// where names a call that did not return. An argument of a step may be an element of a collection in the state. Finding
+// that element calls the spec, which may hang again. So after a second, where uses the element's position instead.
+func where(m *machine.Machine, call *machine.Call) string {
+	name := make(chan string, 1)
+	go func() { name <- m.Where(call) }()
+	select {
+	case withElement := <-name:
+		return withElement
+	case <-time.After(time.Second):
+		return m.Where(&machine.Call{Kind: call.Kind, Label: call.Label, Property: call.Property})
 	}
 }
 
