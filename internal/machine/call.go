@@ -1,8 +1,5 @@
 package machine
 
-import (
-)
-
 // Call is a call of a spec's function that has not returned.
 type Call struct {
 	Kind     CallKind
