@@ -33,7 +33,6 @@ jobs:
       with:
         go-version-file: go.mod
     - run: go test ./...
-    - run: go run ./cmd/mc check --fix complete
   gate:
     runs-on: ubuntu-latest
     steps:

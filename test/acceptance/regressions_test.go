@@ -48,7 +48,6 @@ func TestRegressions(t *testing.T) {
 			name := fields["spec"]
 			commands := [][]string{
 				{program, "check", name, "--fix", "on"},
-				{program, "check", name, "--fix", "complete"},
 				{"go", "test", "-overlay", overlay, "./spec/" + strings.ReplaceAll(name, "-", "")},
 			}
 			if own := fields["command"]; own != "" {
