@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -21,6 +22,8 @@ import (
 //
 //	spec        the name of the spec
 //	command     the arguments of mc, to run in place of the recipe; this file may be missing
+//	exit        the exit code of that command; this file may be missing
+//	first       a regular expression for the first line of the output; this file may be missing
 //	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
 //	a Go file   the lines to replace, a line "=>", and the new lines; the name may occur several times
 //
@@ -53,14 +56,20 @@ func TestRegressions(t *testing.T) {
 			if own := fields["command"]; own != "" {
 				commands = [][]string{append([]string{program}, strings.Fields(own)...)}
 			}
-			got := "the recipe passes"
+			got, exit := "the recipe passes", 0
 			for _, command := range commands {
 				cmd := exec.Command(command[0], command[1:]...)
 				cmd.Dir = repository
 				if out, err := cmd.Output(); err != nil || len(commands) == 1 {
-					got = string(out)
+					got, exit = string(out), cmd.ProcessState.ExitCode()
 					break
 				}
+			}
+			if want := fields["exit"]; want != "" && want != strconv.Itoa(exit) {
+				t.Errorf("got exit code %d, want %s:\n%s", exit, want, got)
+			}
+			if first, _, _ := strings.Cut(got, "\n"); !regexp.MustCompile(fields["first"]).MatchString(first) {
+				t.Errorf("got the first line %q, want %q in it", first, fields["first"])
 			}
 			if want := strings.Split(fields["want"], "\n"); !matchesAll(want, strings.Join(strings.Fields(got), " ")) {
 				t.Errorf("want %q in:\n%s", want, got)
@@ -93,7 +102,7 @@ func applyEdits(t *testing.T, archive *txtar.Archive) (fields map[string]string,
 	fields, replace := map[string]string{}, map[string]string{}
 	for _, f := range archive.Files {
 		switch text := string(f.Data); f.Name {
-		case "spec", "command", "want":
+		case "spec", "command", "exit", "first", "want":
 			fields[f.Name] = strings.TrimSpace(text)
 		default:
 			original := filepath.Join(repository, f.Name)
