@@ -11,11 +11,11 @@ import (
 	"mc/spec"
 )
 
-// This example checks the property of RATIS-2145 in one scenario, without and with the fix.
+// This example checks a property of Dekker's algorithm, without and with its fix.
 func Example() {
-	i := slices.IndexFunc(spec.All, func(e *model.Entry) bool { return e.Bug == "RATIS-2145" })
+	i := slices.IndexFunc(spec.All, func(e *model.Entry) bool { return e.Name == "dekker" })
 	for _, fix := range []string{"off", "on"} {
-		m, err := spec.All[i].Machine(model.Selection{Scenario: "stall-1", Fix: []string{fix}})
+		m, err := spec.All[i].Machine(model.Selection{Fix: []string{fix}})
 		if err != nil {
 			log.Fatal(err)
 		}
@@ -23,10 +23,10 @@ func Example() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		first := search.Results[0]
-		fmt.Printf("fix %s: %s: %s\n", fix, first.Property, first.Verdict)
+		r := search.Result("Progress")
+		fmt.Printf("fix %s: %s: %s\n", fix, r.Property, r.Verdict)
 	}
 	// Output:
-	// fix off: NoPermanentHang: violated
-	// fix on: NoPermanentHang: holds
+	// fix off: Progress: violated
+	// fix on: Progress: holds
 }
