@@ -80,8 +80,12 @@ func build(c *model.Config) *model.Spec[State] {
 		})
 	}
 
+	var first State
+	for _, p := range procs.Values {
+		first.Clock[p] = 1
+	}
 	return &model.Spec[State]{
-		Init: []State{{Clock: [maxProcs]uint8{1, 1, 1}}},
+		Init: []State{first},
 		Actions: []model.Action[State]{
 			model.Act1("Request", procs,
 				func(s *State, p Proc) bool { return s.Knows[p][p] == 0 },
