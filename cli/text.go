@@ -19,13 +19,17 @@ type textWriter struct{ w io.Writer }
 
 func (t textWriter) blank() { fmt.Fprintln(t.w) }
 
-// text prints paragraphs, which blank lines separate.
+// text prints paragraphs, which blank lines separate. An indented paragraph, which is a list or code, keeps its lines.
 func (t textWriter) text(text string) {
 	for i, paragraph := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		if i > 0 {
 			t.blank()
 		}
-		for _, line := range plain.Reflow(paragraph, columns) {
+		lines := plain.Reflow(paragraph, columns)
+		if code := strings.ReplaceAll(paragraph, "\t", "    "); strings.HasPrefix(code, " ") {
+			lines = mapSlice(strings.Split(code, "\n"), plain.Escape)
+		}
+		for _, line := range lines {
 			fmt.Fprintln(t.w, line)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // Comments are the comments in the source of a spec that readers of its results need.
 type Comments struct {
-	Story     string            // the package comment without its first paragraph
+	Story     string            // the package comment from its second paragraph up to its first heading
 	Fields    map[string]string // by type and field, such as State.Locked
 	Functions map[string]string // by name, without a receiver; "" if several have the name
 }
@@ -35,8 +35,9 @@ func CommentsIn(source fs.FS) *Comments {
 
 // read adds the package comment of a file, and the comments of its functions and of the fields of its struct types.
 func (c *Comments) read(f *ast.File) {
-	// Parsing and printing a comment gives plain text.
-	if _, story, ok := strings.Cut(f.Doc.Text(), "\n\n"); ok {
+	// The sections under headings are for readers of the source. Parsing and printing a comment gives plain text.
+	introduction, _, _ := strings.Cut(f.Doc.Text(), "\n\n# ")
+	if _, story, ok := strings.Cut(introduction, "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
