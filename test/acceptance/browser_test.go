@@ -272,9 +272,33 @@ func TestKnownBugs(t *testing.T) {
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && document.querySelector("#remains a")`)
 	b.until(`document.querySelector(".step[aria-current]").textContent.includes("updates lastHeartbeatTime")`) // the cure
-	b.until(`document.querySelector("#about li") && !document.querySelector("#about").textContent.includes("# Files")`)
+	b.until(`document.querySelector("#about li") && !/Files|Trying a fix|\.go\b/.test(document.querySelector("#about").textContent)`)
+	b.until(`document.querySelector("#answer strong").textContent.includes("in the scenario recon.")`)
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
+}
+
+// TestCure checks that a replay that cannot go on offers the steps that the fix takes instead.
+func TestCure(t *testing.T) {
+	b := browser(t)
+	b.open(serve(t, "all", "HDDS-17430"), 1366)
+	b.until(`document.querySelector("#verdict.bad") && !document.querySelector("#instead")`)
+	b.click("#fix")
+	b.until(`document.querySelector("#verdict.good") && document.querySelector("#instead")`)
+	visible(b, "#instead")
+	b.until(`([...document.querySelectorAll("#instead button")].find(e => /adds c1.* to container2BCSIDMap/.test(e.textContent))?.click(),
+		!document.querySelector("#instead"))`)
+	b.until(`!document.querySelector("#stage .picture .bad")`)
+}
+
+// TestExploreBug opens known bugs by their IDs. With its fix, the counterexample of a bug is replayed.
+func TestExploreBug(t *testing.T) {
+	b := browser(t)
+	b.open(serve(t, "all", "hdds-17067.4"), 1400)
+	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#fix[aria-checked=true]")`)
+	b.until(`document.querySelector("#steps").textContent.includes("BUG HDDS-17067.4")`)
+	b.open(serve(t, "all", "finding-5", "--fix", "ack-after-flush"), 1400)
+	b.until(`document.querySelector("#verdict.good")?.textContent.includes("in the scenario resent") && document.querySelector(".differs")`)
 }
 
 // TestOwnPath checks that the page names a violation when the user's own step reaches it, and not before.
@@ -296,9 +320,7 @@ func TestAuthor(t *testing.T) {
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#chart img")?.naturalWidth > 0`)
 	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.svg']").href).includes("SYN")`)
 	b.until(`document.querySelector("#fields .changed").textContent.includes("closed → established")`)
-	b.click("#graph summary")
-	b.until(`document.querySelectorAll("#graph .node").length === 6 && document.querySelector("#graph .node.bad")`)
-	b.until(`decodeURIComponent(document.querySelector("#graph a[download$='.dot']").href).includes("digraph")`)
+	b.until(`decodeURIComponent(document.querySelector("#chart a[download$='.dot']").href).includes("digraph")`)
 
 	b.click(`[id="fix three-way"]`)
 	b.until(`document.querySelector("#verdict.good") && document.querySelector('[id="fix three-way"]').checked`)
@@ -350,10 +372,10 @@ func TestStop(t *testing.T) {
 	b.until(stop + `document.querySelector("#again")`)
 }
 
-// serve runs mc explore until the test ends, and returns the URL that it prints. The set is a key of specSets.
-func serve(t *testing.T, set string) string {
+// serve runs mc explore with some arguments until the test ends, and returns the URL that it prints. The set is a key of specSets.
+func serve(t *testing.T, set string, args ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "mc", "explore") // see TestMain
+	cmd := exec.CommandContext(t.Context(), "mc", append([]string{"explore"}, args...)...) // see TestMain
 	cmd.Env = append(os.Environ(), "SPECS="+set)
 	cmd.Stderr = t.Output()
 	stdout, err := cmd.StdoutPipe()

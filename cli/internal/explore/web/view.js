@@ -1,7 +1,7 @@
 
 // This script converts between views and URLs. A view is what the page shows:
 //
-//	spec         the name of a spec, or null for the list of all
+//	spec         the name of a spec, or null for the list of all; in a URL also the ID of a known bug
 //	selection    its scenario, settings and fixes: {scenario, set, fix}
 //	path         the steps to show (the Go type Path), or null for the first counterexample
 //	property     if there is no path, the property whose counterexample to show
