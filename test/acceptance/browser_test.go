@@ -286,7 +286,7 @@ func TestCure(t *testing.T) {
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && document.querySelector("#instead")`)
 	visible(b, "#instead")
-	b.until(`([...document.querySelectorAll("#instead button")].find(e => /adds c1.* to container2BCSIDMap/.test(e.textContent))?.click(),
+	b.until(`([...document.querySelectorAll("#instead button")].find(e => e.textContent.includes("puts c1 into"))?.click(),
 		!document.querySelector("#instead"))`)
 	b.until(`!document.querySelector("#stage .picture .bad")`)
 }
