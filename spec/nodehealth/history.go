@@ -7,8 +7,8 @@ import "fmt"
 type History struct {
 	Registered  bool    // it is up, and has registered since it returned
 	Accepted    bool    // it is up, and the server has accepted a registration or a heartbeat since it returned
-	Back        bool    // a report was applied after that, or it has resumed its heartbeats without registering
-	Erased      Erasure // how the server has removed records after that; zero once it has all of them again
+	Back        bool    // a report was applied since it is Accepted, or it has resumed its heartbeats without registering
+	Erased      Erasure // how the server has removed records since it is Back; zero once it has all of them again
 	Contact     bool    // it has sent a request since it was last marked DEAD
 	HealedByICR bool    // an incremental report has restored some of its erased records
 	Protected   bool    // it is in maintenance, which began while no DEAD_NODE event of it was pending
