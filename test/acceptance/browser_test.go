@@ -284,8 +284,7 @@ func TestCure(t *testing.T) {
 	b.open(serve(t, "all", "HDDS-17430"), 1366)
 	b.until(`document.querySelector("#verdict.bad") && !document.querySelector("#instead")`)
 	b.click("#fix")
-	b.until(`document.querySelector("#verdict.good") && document.querySelector("#instead")`)
-	visible(b, "#instead")
+	b.until(`document.querySelector("#verdict.good") && document.querySelector("#instead")?.getBoundingClientRect().top < innerHeight`)
 	b.until(`([...document.querySelectorAll("#instead button")].find(e => e.textContent.includes("puts c1 into"))?.click(),
 		!document.querySelector("#instead"))`)
 	b.until(`!document.querySelector("#stage .picture .bad")`)
