@@ -31,8 +31,8 @@ type (
 	}
 )
 
-// mailEntries returns two specs of the same random network.
-func mailEntries(r *rand.Rand) (bags, counts *model.Entry) {
+// mailDefinitions returns two specs of the same random network.
+func mailDefinitions(r *rand.Rand) (bags, counts *model.Definition) {
 	var letters [kinds]letter
 	for i := range letters {
 		letters[i] = letter{uint8(i % 2), int16(300 * (i - 2))}
@@ -107,7 +107,7 @@ func TestBags(t *testing.T) {
 	machines := testenv.Size(300, 3000)
 	violated, largest := 0, uint64(0)
 	for seed := range uint64(machines) {
-		bags, counts := mailEntries(rand.New(rand.NewPCG(seed, 5)))
+		bags, counts := mailDefinitions(rand.New(rand.NewPCG(seed, 5)))
 		m := machineOf(t, bags, model.Selection{})
 		agree(t, fmt.Sprint("seed ", seed), m, 1, 2)
 		got, want := naiveCheck(m, allProperties(m)), naiveCheck(machineOf(t, counts, model.Selection{}), allProperties(m))

@@ -14,8 +14,8 @@ import (
 
 type ring struct{ N uint8 }
 
-// ringEntry returns a spec with n states, whose effect calls step.
-func ringEntry(step func()) *model.Entry {
+// ringDefinition returns a spec with n states, whose effect calls step.
+func ringDefinition(step func()) *model.Definition {
 	return model.Define("ring", "", func(c *model.Config) *model.Spec[ring] {
 		n := uint8(c.Int("n", 3, 1, 100, ""))
 		return &model.Spec[ring]{
@@ -28,7 +28,7 @@ func ringEntry(step func()) *model.Entry {
 
 func driveRing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		modeltest.Drive(t, ringEntry(func() {}), modeltest.Adapter[*ring, ring]{
+		modeltest.Drive(t, ringDefinition(func() {}), modeltest.Adapter[*ring, ring]{
 			New:  func(_ testing.TB, s ring) *ring { return &s },
 			Do:   modeltest.Steps{"Count": func(s *ring) { s.N = (s.N + 1) % 3 }},
 			Read: func(s *ring) ring { return *s },
@@ -37,8 +37,8 @@ func driveRing(t *testing.T) {
 }
 
 func TestSearchInsideASpec(t *testing.T) {
-	inner := func() { modeltest.Holds(t, ringEntry(func() {}), model.Selection{}) }
-	modeltest.Holds(t, ringEntry(sync.OnceFunc(inner)), model.Selection{})
+	inner := func() { modeltest.Holds(t, ringDefinition(func() {}), model.Selection{}) }
+	modeltest.Holds(t, ringDefinition(sync.OnceFunc(inner)), model.Selection{})
 	outer := model.Define("outer", "", func(*model.Config) *model.Spec[ring] {
 		inner()
 		return &model.Spec[ring]{Init: []ring{{}}}
@@ -51,18 +51,18 @@ func TestSearchInsideASpec(t *testing.T) {
 // TestBesideASearchThatHangs would time out if a search or Drive waited for another search.
 func TestBesideASearchThatHangs(t *testing.T) {
 	started, release := make(chan bool), make(chan bool)
-	m, _ := ringEntry(sync.OnceFunc(func() { close(started); <-release })).Machine(model.Selection{})
+	m, _ := ringDefinition(sync.OnceFunc(func() { close(started); <-release })).Machine(model.Selection{})
 	var hanging sync.WaitGroup
 	hanging.Go(func() { _, _ = checker.Check(t.Context(), m, checker.Options{}) })
 	<-started
-	modeltest.Holds(t, ringEntry(func() {}), model.Selection{})
+	modeltest.Holds(t, ringDefinition(func() {}), model.Selection{})
 	driveRing(t)
 	close(release)
 	hanging.Wait()
 }
 
 func TestParallelSearchesAndDrives(t *testing.T) {
-	e := ringEntry(func() {})
+	e := ringDefinition(func() {})
 	for n := 2; n < 18; n++ {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()

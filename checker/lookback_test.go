@@ -66,7 +66,7 @@ func TestEarlyLassosAgreeWithNaiveChecker(t *testing.T) {
 func idleGrid(t testing.TB, at uint8, expand func()) *machine.Machine {
 	const side = 200
 	idle := func(s *grid) bool { return s.N == [4]uint8{at, at, at, at} }
-	return machineOf(t, gridEntry(side, func(s *model.Spec[grid]) {
+	return machineOf(t, gridDefinition(side, func(s *model.Spec[grid]) {
 		s.Actions = []model.Action[grid]{
 			model.Act1("Up", model.Below[uint8]("i", 4), func(s *grid, i uint8) bool { return s.N[i] < side && !idle(s) },
 				func(s *grid, i uint8) { s.N[i]++ }).Fair(model.Weak),
@@ -77,7 +77,7 @@ func idleGrid(t testing.TB, at uint8, expand func()) *machine.Machine {
 			model.Always("InRange", func(s *grid) bool { return max(s.N[0], s.N[1], s.N[2], s.N[3]) <= side }),
 		}
 		s.Symmetry = []model.Symmetry[grid]{
-			model.Interchangeable("i", 4, func(s *grid, r *model.Renaming[uint8]) { model.Move(r, s.N[:]) }),
+			model.Interchangeable("i", 4, func(s *grid, r *model.Renaming[uint8]) { model.Permute(r, s.N[:]) }),
 		}
 	}), model.Selection{})
 }
@@ -151,7 +151,7 @@ func testLassoAtALimit(t *testing.T) {
 // times. It is the worst case: the search ends soon after its second look.
 func BenchmarkLookBack(b *testing.B) {
 	const side = 33
-	m := machineOf(b, gridEntry(side, func(s *model.Spec[grid]) {
+	m := machineOf(b, gridDefinition(side, func(s *model.Spec[grid]) {
 		s.Actions[0], s.IgnoreDeadlocks = s.Actions[0].FairEach(model.Weak), true
 		s.Properties = append(s.Properties,
 			model.LeadsTo("Ends", func(s *grid) bool { return s.N[0] == 3 }, func(s *grid) bool { return s.N[0] == side }))

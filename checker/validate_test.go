@@ -20,7 +20,7 @@ func wantOptionError(t *testing.T, m *model.Machine, o checker.Options, option s
 }
 
 func TestUnknownProperty(t *testing.T) {
-	m := machinetest.New(t, machinetest.GridEntry(2, nil), model.Selection{})
+	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
 	for _, index := range []int{m.Property("Misspelt"), len(m.Properties)} {
 		wantOptionError(t, m, checker.Options{Properties: []int{index}}, "Properties")
 	}
@@ -28,7 +28,7 @@ func TestUnknownProperty(t *testing.T) {
 
 // TestDeletedCheckpoint checks that the files of a search on disk are not continued without their checkpoint.
 func TestDeletedCheckpoint(t *testing.T) {
-	m := machinetest.New(t, machinetest.GridEntry(2, nil), model.Selection{})
+	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "states"), MaxMemory: 1 << 10, MaxDepth: 3}
 	if _, err := checker.Check(t.Context(), m, o); err != nil {
 		t.Fatal(err)

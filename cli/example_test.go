@@ -19,7 +19,7 @@ func ExampleMain() {
 		}
 	})
 	os.Args = []string{"lamp", "check", "--color=never"} // as if typed in a shell
-	code := cli.Main([]*model.Entry{entry})
+	code := cli.Main([]*model.Definition{entry})
 	fmt.Println(code)
 	// Output:
 	// lamp

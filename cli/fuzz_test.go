@@ -39,7 +39,7 @@ func FuzzFlags(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, flag := range []string{"spec", "fix", "scenario", "set", "property", "max-states", "max-depth", "max-memory", "timeout"} {
-			code, printed := runCommand([]*model.Entry{parsed}, "check", "--workers=1", "--"+flag+"="+text)
+			code, printed := runCommand([]*model.Definition{parsed}, "check", "--workers=1", "--"+flag+"="+text)
 			if !slices.Contains([]int{0, 2, 11, 12, 20}, code) {
 				t.Errorf("--%s: got exit code %d:\n%s", flag, code, printed)
 			}
@@ -53,7 +53,7 @@ func FuzzFlags(f *testing.F) {
 }
 
 func TestCommandQuotes(t *testing.T) {
-	_, text := runCommand([]*model.Entry{parsed}, "check", "--set", "how=it's so", "-o", "json=-")
+	_, text := runCommand([]*model.Definition{parsed}, "check", "--set", "how=it's so", "-o", "json=-")
 	if want := `mc check parsed --set 'how=it'\\''s so'`; !strings.Contains(text, want) {
 		t.Errorf("got %s, want %s", text, want)
 	}

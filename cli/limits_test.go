@@ -12,7 +12,7 @@ import (
 // TestLongTrace checks that a counterexample that is too long for the memory is printed from its end.
 func TestLongTrace(t *testing.T) {
 	type long struct{ N uint16 }
-	specs := []*model.Entry{model.Define("long", "", func(*model.Config) *model.Spec[long] {
+	specs := []*model.Definition{model.Define("long", "", func(*model.Config) *model.Spec[long] {
 		return &model.Spec[long]{
 			Init:       []long{{}},
 			Actions:    []model.Action[long]{model.Do("Count", func(s *long) { s.N++ })},
@@ -33,7 +33,7 @@ func TestLongTrace(t *testing.T) {
 
 // TestFamily checks that the name given to ForEach selects its properties, and no other whose name begins with it.
 func TestFamily(t *testing.T) {
-	specs := []*model.Entry{counting("family", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
+	specs := []*model.Definition{counting("family", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Properties = append(s.Properties, never("Not-one", 1), never("Not", 7),
 			model.ForEach(model.Between[uint8]("n", 8, 9), func(n uint8) model.Property[counter] { return never("Not", n) }))
 	})}

@@ -8,7 +8,7 @@ import (
 )
 
 // Main responds to the requests of the page that explores the given specs. It does not return.
-func Main(specs []*model.Entry) int {
+func Main(specs []*model.Definition) int {
 	explore.Serve(specs)
 	return 0
 }

@@ -20,7 +20,7 @@ func ExampleMain() {
 	})
 	defer func(args []string) { os.Args = args }(os.Args)
 	os.Args = []string{"mine", "check", "counter", "--partitions", "64"}
-	fmt.Println(cluster.Main([]*model.Entry{counter}))
+	fmt.Println(cluster.Main([]*model.Definition{counter}))
 	// Output:
 	// counter
 	//

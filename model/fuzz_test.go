@@ -17,7 +17,7 @@ func FuzzSelection(f *testing.F) {
 		c.Int("n", 1, 0, 3, "a number")
 		Choice(c, "how", "so", "a choice", "so", "or so")
 		c.Fix("mend", "a fix")
-		c.Alternative("other", "another")
+		c.OptionalFix("other", "another")
 		return &Spec[state]{Init: []state{{}}}
 	}).With(story.About{Scenarios: []story.Scenario{{Name: "two", Set: story.Settings{"n": 2}}}})
 	for _, s := range [][4]string{{"two", "n", "3", "on"}, {"", "how", "or so", "mend other"},

@@ -23,20 +23,20 @@ func Example() {
 	events := strings.NewReader(`{"action":"FillBig"}
 {"action":"BigToSmall","state":{"Big":"2"}}
 `)
-	modeltest.Accepts(printer{}, diehard.Entry, model.Selection{}, events)
+	modeltest.Accepts(printer{}, diehard.Definition, model.Selection{}, events)
 	// Output: die-hard allows all 2 events
 }
 
 func ExampleRun() {
 	// In a file ending in _test.go:
 	_ = func(t *testing.T) { // func TestSpec(t *testing.T) {
-		modeltest.Run(t, diehard.Entry)
+		modeltest.Vet(t, diehard.Definition)
 	}
 }
 
 func ExampleHolds() {
 	_ = func(t *testing.T) { // func TestThreeGallons(t *testing.T) {
-		modeltest.Holds(t, diehard.Entry, model.Selection{Set: story.Settings{"want": 3}}, "Solved")
+		modeltest.Holds(t, diehard.Definition, model.Selection{Set: story.Settings{"want": 3}}, "Solved")
 	}
 }
 
@@ -47,14 +47,14 @@ func ExampleAccepts() {
 			t.Fatal(err)
 		}
 		defer file.Close()
-		modeltest.Accepts(t, diehard.Entry, model.Selection{}, file)
+		modeltest.Accepts(t, diehard.Definition, model.Selection{}, file)
 	}
 }
 
 func ExampleDrive() {
 	type jugs struct{ small, big int }
 	_ = func(t *testing.T) { // func TestJugs(t *testing.T) {
-		modeltest.Drive(t, diehard.Entry, modeltest.Adapter[*jugs, diehard.State]{
+		modeltest.Drive(t, diehard.Definition, modeltest.Adapter[*jugs, diehard.State]{
 			New: func(testing.TB, diehard.State) *jugs { return &jugs{} },
 			Do: modeltest.Steps{
 				"FillSmall":  func(j *jugs) { j.small = 3 },

@@ -11,7 +11,7 @@ import (
 type state struct{ N, M uint8 }
 
 // entry makes a counter from 0 to 3 that a test may spoil.
-func entry(spoil func(*model.Spec[state])) *model.Entry {
+func entry(spoil func(*model.Spec[state])) *model.Definition {
 	return model.Define("counter", "", func(*model.Config) *model.Spec[state] {
 		s := &model.Spec[state]{
 			Init: []state{{}},
@@ -86,7 +86,7 @@ func TestProblems(t *testing.T) {
 		}, `Picture: two rows have the label "n"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := reported(t, func(t testing.TB) { Run(t, entry(c.spoil)) })
+			got := reported(t, func(t testing.TB) { Vet(t, entry(c.spoil)) })
 			if text := got.text.String(); got.failed != (c.want != "") || !strings.Contains(text, c.want) {
 				t.Errorf("got %q, want it to contain %q", text, c.want)
 			}

@@ -14,7 +14,7 @@ func TestJugs(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("needs python3")
 	}
-	c := modeltest.Drive(t, diehard.Entry, modeltest.ProcessAdapter[diehard.State]{
+	c := modeltest.Drive(t, diehard.Definition, modeltest.ProcessAdapter[diehard.State]{
 		Process: modeltest.StartProcess(t, exec.Command("python3", "testdata/jugs.py")),
 		Compare: []string{"Small", "Big"},
 	})

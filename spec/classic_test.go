@@ -14,7 +14,7 @@ import (
 )
 
 func TestClassicFixes(t *testing.T) {
-	for _, e := range []*model.Entry{dekker.Entry, handshake.Entry} {
+	for _, e := range []*model.Definition{dekker.Definition, handshake.Definition} {
 		if r := modeltest.Search(t, e, model.Selection{}); !r.Has(result.Failed) {
 			t.Errorf("%s: got no violation without the fix", e.Name)
 		}
@@ -25,7 +25,7 @@ func TestClassicFixes(t *testing.T) {
 // TestSameValueAgain checks that an earlier packet with the same value does not count as the arrival of a later one.
 func TestSameValueAgain(t *testing.T) {
 	everyPacketMayBeLost := model.Selection{Set: map[string]any{"values": 1, "fairness": "weak"}}
-	if r := modeltest.Search(t, alternatingbit.Entry, everyPacketMayBeLost, "Arrives"); !r.Has(result.Failed) {
+	if r := modeltest.Search(t, alternatingbit.Definition, everyPacketMayBeLost, "Arrives"); !r.Has(result.Failed) {
 		t.Error("got no violation, want a packet that never arrives")
 	}
 }
@@ -42,7 +42,7 @@ func TestRingCounts(t *testing.T) {
 		{"large-steps", 3, 211}, {"large-steps", 4, 2_473}, {"large-steps", 5, 36_481},
 		{"small-steps", 3, 1_183}, {"small-steps", 4, 25_129},
 	}) {
-		r := modeltest.Search(t, ring.Entry, model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
+		r := modeltest.Search(t, ring.Definition, model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
 		if r.Distinct != c.spin-1 || !r.Exhausted {
 			t.Errorf("%s, %d processes: got %d states, want %d", c.scenario, c.procs, r.Distinct, c.spin-1)
 		}

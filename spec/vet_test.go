@@ -11,7 +11,7 @@ import (
 func TestSpecs(t *testing.T) {
 	for _, e := range testenv.Sample(3, All) {
 		if e.Bug == "" || !testenv.Short() {
-			t.Run(e.Name, func(t *testing.T) { modeltest.Run(t, e) })
+			t.Run(e.Name, func(t *testing.T) { modeltest.Vet(t, e) })
 		}
 	}
 }

@@ -15,7 +15,7 @@ func TestBound(t *testing.T) {
 			Init:       []log{{}},
 			Actions:    []model.Action[log]{model.Act("Append", func(*log) bool { return true }, func(s *log) { s.Log.Push(7) })},
 			Properties: []model.Property[log]{model.Reachable("Two", func(s *log) bool { return s.Log.Len() == 2 })},
-			Within:     func(s *log) bool { return s.Log.Len() <= 2 },
+			Constraint: func(s *log) bool { return s.Log.Len() <= 2 },
 		}
 	})
 	if seen := Spec(t.Context(), e, checker.Options{}); len(seen.Diagnostics) > 0 {

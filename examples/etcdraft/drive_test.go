@@ -32,7 +32,7 @@ func TestDrive(t *testing.T) {
 	} {
 		t.Run(row.scenario, func(t *testing.T) {
 			on := model.Selection{Scenario: row.scenario, Set: row.set, Fix: []string{"on"}}
-			m, err := raft.Entry.Machine(on)
+			m, err := raft.Definition.Machine(on)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -40,7 +40,7 @@ func TestDrive(t *testing.T) {
 			for _, s := range m.Config.Settings {
 				settings[s.Name] = s.Value
 			}
-			modeltest.Drive(t, raft.Entry, modeltest.Adapter[*cluster, raft.State]{
+			modeltest.Drive(t, raft.Definition, modeltest.Adapter[*cluster, raft.State]{
 				Timeout: 5 * time.Minute, // only a hang reaches it
 				On:      on,
 				New: func(t testing.TB, initial raft.State) *cluster {

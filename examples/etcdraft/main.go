@@ -13,4 +13,4 @@ import (
 	"mc/model"
 )
 
-func main() { os.Exit(cli.Main([]*model.Entry{raft.Entry})) }
+func main() { os.Exit(cli.Main([]*model.Definition{raft.Definition})) }

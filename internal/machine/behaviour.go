@@ -43,8 +43,8 @@ func (b *Behaviour) Last() []byte { return b.States[b.Steps()] }
 // Steps returns the number of steps.
 func (b *Behaviour) Steps() int { return len(b.Labels) }
 
-// Drifts reports whether b is a lasso whose loop closes only up to the view, so that each round has other states.
-func (b *Behaviour) Drifts() bool {
+// LoopsUpToView reports whether b is a lasso whose loop closes only up to the view, so that each round has other states.
+func (b *Behaviour) LoopsUpToView() bool {
 	return b.Loop != NoLoop && b.Loop < b.Steps() && !bytes.Equal(b.States[b.Loop], b.Last())
 }
 

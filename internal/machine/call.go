@@ -13,12 +13,12 @@ type CallKind uint32
 
 // The kinds of functions that a Worker calls.
 const (
-	CallStep     CallKind = iota // a guard or effect
-	CallWithin                   // Spec.Within
-	CallTerminal                 // Spec.Terminal
-	CallProperty                 // a property's predicate
-	CallView                     // Spec.View
-	CallRename                   // a renaming of symmetric members
+	CallStep       CallKind = iota // a guard or effect
+	CallConstraint                 // Spec.Constraint
+	CallTerminal                   // Spec.Terminal
+	CallProperty                   // a property's predicate
+	CallView                       // Spec.View
+	CallRename                     // a renaming of symmetric members
 )
 
 // Where returns the name of the called function for Fault.Where.
@@ -26,8 +26,8 @@ func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
 		return m.Instance(c.State, c.Label).String()
-	case CallWithin:
-		return whereWithin
+	case CallConstraint:
+		return whereConstraint
 	case CallTerminal:
 		return whereTerminal
 	case CallView:
@@ -39,8 +39,8 @@ func (m *Machine) Where(c *Call) string {
 }
 
 const (
-	whereWithin   = "bound Within"
-	whereTerminal = "Terminal"
+	whereConstraint = "Constraint"
+	whereTerminal   = "Terminal"
 	// WhereRename is the Fault.Where of a function that renames symmetric members.
 	WhereRename = "renaming"
 )

@@ -34,8 +34,8 @@ type Setting struct {
 	Bound string `json:"bound,omitempty"`
 	// Fix reports whether the setting is a fix, which Selection.Fix switches on. Part
 	// reports whether it is a part of the real fix: "on" switches on all parts.
-	Fix  bool `json:"fix,omitempty"`
-	Part bool `json:"part,omitempty"`
+	Fix     bool `json:"fix,omitempty"`
+	InPatch bool `json:"inPatch,omitempty"`
 }
 
 // Range is the set of allowed values of a setting: the numbers from Min to Max, or

@@ -104,7 +104,7 @@ func (e *Evaluator) Steps(state []byte) (*Batch, *Fault) {
 // deadlock reports whether state has no step to a different state although it is within
 // the bound and not terminal.
 func (e *Evaluator) deadlock(state []byte) (bool, *Fault) {
-	within, fault := e.Within(state)
+	within, fault := e.InConstraint(state)
 	if !within || fault != nil {
 		return false, fault
 	}
@@ -125,7 +125,7 @@ func (e *Evaluator) Fault(state []byte) *Fault {
 			return fault
 		}
 	}
-	within, fault := e.Within(state)
+	within, fault := e.InConstraint(state)
 	if !within || fault != nil { // a search takes no steps from a state beyond the bound
 		return fault
 	}

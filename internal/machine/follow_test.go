@@ -139,7 +139,7 @@ func TestShows(t *testing.T) {
 		}, "Moves holds in the last state", 0},
 		{"cut", "Moves", "Add by=1", 1, -1, func(s *model.Spec[jar]) {
 			stuck(s)
-			s.Within = func(s *jar) bool { return s.N < 5 }
+			s.Constraint = func(s *jar) bool { return s.N < 5 }
 		}, "Moves holds in the last state", 0},
 		{"lasso that stays", "Emptied", "Add by=2", 0, 1, nil, "", 1},
 		{"no lasso", "Emptied", "Add by=2", 0, -1, nil, "it has no loop", 0},

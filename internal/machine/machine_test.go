@@ -24,13 +24,13 @@ type colour uint8
 
 func (c colour) String() string { return [...]string{"red", "green"}[c] }
 
-func lockEntry(change func(*model.Spec[lock])) *model.Entry {
+func lockDefinition(change func(*model.Spec[lock])) *model.Definition {
 	return model.Define("lock", "a lock", func(c *model.Config) *model.Spec[lock] {
 		n := c.Key("lock.clients.max").Int("clients", 2, 1, 3, "clients")
 		c.Bool("fast", false, "no meaning")
 		model.Choice(c, "paint", colour(0), "no meaning", colour(0), colour(1))
 		durable := c.Fix("durable", "grants survive")
-		c.Alternative("slow", "waits")
+		c.OptionalFix("slow", "waits")
 		clients := model.Between[uint8]("client", 0, n-1)
 		s := &model.Spec[lock]{
 			Init: []lock{{}},
@@ -57,7 +57,7 @@ func lockEntry(change func(*model.Spec[lock])) *model.Entry {
 	}})
 }
 
-func mustMachine(t *testing.T, e *model.Entry, sel model.Selection) *machine.Machine {
+func mustMachine(t *testing.T, e *model.Definition, sel model.Selection) *machine.Machine {
 	t.Helper()
 	m, err := e.Machine(sel)
 	if err != nil {
@@ -67,7 +67,7 @@ func mustMachine(t *testing.T, e *model.Entry, sel model.Selection) *machine.Mac
 }
 
 func TestLabels(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), model.Selection{})
+	m := mustMachine(t, lockDefinition(nil), model.Selection{})
 	var got []string
 	for l := range m.Instances {
 		got = append(got, m.Instance(nil, machine.Label(l)).String())
@@ -84,7 +84,7 @@ func TestLabels(t *testing.T) {
 }
 
 func TestUnfairActions(t *testing.T) {
-	m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+	m := mustMachine(t, lockDefinition(func(s *model.Spec[lock]) {
 		s.Actions[0], s.Actions[1] = s.Actions[0].FairEach(model.Unfair), s.Actions[1].Fair(model.Unfair)
 		s.Fairness = nil
 	}), model.Selection{})
@@ -102,7 +102,7 @@ func TestFairnessOfInstances(t *testing.T) {
 		"Swap(how=red, x=true)":   "Swap(client=0, how=red, x=true) Swap(client=1, how=red, x=true)",
 		"Swap(client=1, how=red)": "Swap(client=1, how=red, x=true)",
 	} {
-		m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+		m := mustMachine(t, lockDefinition(func(s *model.Spec[lock]) {
 			s.Fairness = []model.Fairness{{Name: "some", Strength: model.Weak, Actions: []string{name}}}
 		}), model.Selection{})
 		var got []string
@@ -118,7 +118,7 @@ func TestFairnessOfInstances(t *testing.T) {
 // TestStepAgreesWithExpand compares Step with Expand in some states: the successors of
 // enabled instances, and the guards of the others.
 func TestStepAgreesWithExpand(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), model.Selection{})
+	m := mustMachine(t, lockDefinition(nil), model.Selection{})
 	w, b := m.NewWorker(), m.NewBatch(1)
 	blocked := map[string]bool{}
 	s := m.Init[0]
@@ -173,7 +173,7 @@ func TestSelectionErrors(t *testing.T) {
 				"lock: no such fix: x; have on, off, complete, durable, slow"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := lockEntry(nil).Machine(c.sel)
+			_, err := lockDefinition(nil).Machine(c.sel)
 			if err == nil || err.Error() != c.want {
 				t.Errorf("got %v\nwant %s", err, c.want)
 			}
@@ -183,7 +183,7 @@ func TestSelectionErrors(t *testing.T) {
 
 // TestKey sets a setting by its configuration key, which replaces the value of the scenario.
 func TestKey(t *testing.T) {
-	m, err := lockEntry(nil).Machine(model.Selection{Scenario: "three", Set: map[string]any{"lock.clients.max": 1}})
+	m, err := lockDefinition(nil).Machine(model.Selection{Scenario: "three", Set: map[string]any{"lock.clients.max": 1}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -291,7 +291,7 @@ func TestSpecErrors(t *testing.T) {
 		{"panic", func(s *model.Spec[lock]) { panic("boom") }, "lock: build: boom"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := lockEntry(c.change).Machine(model.Selection{})
+			_, err := lockDefinition(c.change).Machine(model.Selection{})
 			var spec *model.SpecError
 			if !errors.As(err, &spec) || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want a SpecError with %s", err, c.want)
@@ -301,7 +301,7 @@ func TestSpecErrors(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), model.Selection{Scenario: "three", Set: map[string]any{"paint": "green"}, Fix: []string{"on", "slow"}})
+	m := mustMachine(t, lockDefinition(nil), model.Selection{Scenario: "three", Set: map[string]any{"paint": "green"}, Fix: []string{"on", "slow"}})
 	var got []string
 	for _, s := range m.Config.Settings {
 		got = append(got, s.Name+"="+s.Value)
@@ -309,7 +309,7 @@ func TestSettings(t *testing.T) {
 	if want := "clients=3 fast=true paint=green durable=on slow=on"; strings.Join(got, " ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
-	on := mustMachine(t, lockEntry(nil), model.Selection{Fix: []string{"on"}})
+	on := mustMachine(t, lockDefinition(nil), model.Selection{Fix: []string{"on"}})
 	if got := fmt.Sprint(on.Config.Fixes()); got != "[durable]" {
 		t.Errorf("--fix on: got %s, want [durable]", got)
 	}
@@ -335,7 +335,7 @@ func TestElementsAreNamed(t *testing.T) {
 }
 
 func TestTrace(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), model.Selection{})
+	m := mustMachine(t, lockDefinition(nil), model.Selection{})
 	b := &machine.Behaviour{States: [][]byte{m.Init[0]}, Loop: -1}
 	w := m.NewWorker()
 	for _, l := range []machine.Label{1, 2, 0} {
@@ -436,7 +436,7 @@ func TestFaults(t *testing.T) {
 		{"writing guard alone", model.Act("A", func(s *lock) bool { s.Ghost++; return false }, full), machine.Writes, "guard of A"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := mustMachine(t, lockEntry(func(s *model.Spec[lock]) {
+			m := mustMachine(t, lockDefinition(func(s *model.Spec[lock]) {
 				s.Actions, s.Fairness = []model.Action[lock]{c.action}, nil
 				noIndex(s)
 			}), model.Selection{})
@@ -456,7 +456,7 @@ func noIndex(s *model.Spec[lock]) {
 }
 
 func TestExpandAllocatesNothing(t *testing.T) {
-	m := mustMachine(t, lockEntry(nil), model.Selection{})
+	m := mustMachine(t, lockDefinition(nil), model.Selection{})
 	w, b := m.NewWorker(), m.NewBatch(64)
 	s := m.Init[0]
 	properties := []int{0, 1}
@@ -464,7 +464,7 @@ func TestExpandAllocatesNothing(t *testing.T) {
 		b.Truncate(0)
 		w.Expand(s, b)
 		w.CheckState(s, properties)
-		w.Within(s)
+		w.InConstraint(s)
 		w.Values(0, s)
 	}); n != 0 {
 		t.Errorf("got %v allocations for each expansion, want 0", n)

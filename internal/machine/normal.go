@@ -56,7 +56,7 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 		states, _ := e.Loop(b) // after a fault it is empty, and nothing is owed
 		for i := range states {
 			// Other steps may have the same successor only in this round.
-			if move := m.Move(b.States[loop+i], b.Labels[loop+i]); b.Drifts() {
+			if move := m.Move(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
 				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other Move) bool { return other != move })
 			}
 		}

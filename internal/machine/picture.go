@@ -12,20 +12,20 @@ type Box struct {
 	Text string `json:"text"`
 	// Column is the column of the box, so that those in different rows can be compared. If it is 0, the
 	// box follows the columns.
-	Column int  `json:"column,omitempty"`
-	Look   Look `json:"look,omitempty"`
+	Column int   `json:"column,omitempty"`
+	Style  Style `json:"style,omitempty"`
 	// Added and Removed mark the boxes that a step has changed. Only picture.Changes sets them.
 	Added   bool `json:"added,omitempty"`
 	Removed bool `json:"removed,omitempty"`
 }
 
-// Look is the meaning of a box.
-type Look string
+// Style is the meaning of a box.
+type Style string
 
 // The meanings of boxes.
 const (
-	Solid Look = ""     // it is there
-	Open  Look = "open" // it is absent, inactive or overdue
-	Right Look = "good"
-	Wrong Look = "bad"
+	Solid Style = ""     // it is there
+	Open  Style = "open" // it is absent, inactive or overdue
+	Good  Style = "good"
+	Bad   Style = "bad"
 )

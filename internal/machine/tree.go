@@ -15,7 +15,7 @@ func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 		v := &Visit{Steps: w.Machine.NewBatch(4)}
 		for ; v.At < t.Len(); v.At++ { // t is the queue, and grows in the loop
 			v.State, v.To = t.State(v.At), v.To[:0]
-			v.Within, v.Fault = w.Successors(v.State, v.Steps)
+			v.InConstraint, v.Fault = w.Successors(v.State, v.Steps)
 			for i, by := range v.Steps.Labels {
 				v.To = append(v.To, t.Add(v.Steps.State(i), by, v.At))
 			}
@@ -28,19 +28,19 @@ func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 
 // Visit is a state of a Tree and the steps from it. It is valid until Search yields the next one.
 type Visit struct {
-	At     int // the number of the state
-	State  []byte
-	Within bool   // whether it is within the bound
-	Fault  *Fault // of the bound or of a step
-	Steps  *Batch // including those that change nothing
-	To     []int  // the number of the state after each step
+	At           int // the number of the state
+	State        []byte
+	InConstraint bool   // whether it is within the bound
+	Fault        *Fault // of the bound or of a step
+	Steps        *Batch // including those that change nothing
+	To           []int  // the number of the state after each step
 }
 
 // Successors replaces the contents of out by the successors of a state. If the state is not within the bound, or there
 // is a fault, out is empty.
 func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
 	out.Truncate(0)
-	within, fault = w.Within(state)
+	within, fault = w.InConstraint(state)
 	if !within || fault != nil {
 		return false, fault
 	}

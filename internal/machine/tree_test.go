@@ -15,12 +15,12 @@ import (
 func TestSearch(t *testing.T) {
 	all, cut := 0, 0
 	for n := range uint64(500) {
-		m := machinetest.New(t, machinetest.RandomEntry(rand.New(rand.NewPCG(1, n))), model.Selection{})
+		m := machinetest.New(t, machinetest.RandomDefinition(rand.New(rand.NewPCG(1, n))), model.Selection{})
 		w, tree, states, visits := m.NewWorker(), m.NewTree(m.Init...), slices.Clone(m.Init), 0
 		for v := range m.NewWorker().Search(tree) {
 			var labels []machine.Label
 			var to []int
-			within, _ := w.Within(states[visits])
+			within, _ := w.InConstraint(states[visits])
 			for l := machine.Label(0); within && int(l) < m.Instances; l++ {
 				next, blocked, _ := w.Step(states[visits], l)
 				if blocked != nil {
@@ -35,7 +35,7 @@ func TestSearch(t *testing.T) {
 				}
 				labels, to = append(labels, l), append(to, i)
 			}
-			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.Within != within ||
+			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.InConstraint != within ||
 				!slices.Equal(v.Steps.Labels, labels) || !slices.Equal(v.To, to) {
 				t.Fatalf("machine %d, state %d: got %+v, want the steps %v to %v", n, visits, v, labels, to)
 			}

@@ -163,10 +163,10 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 	return Bytes(w.step), nil, nil
 }
 
-// Within reports whether state is within the spec's bound. Only such states have
+// InConstraint reports whether state is within the spec's bound. Only such states have
 // successors.
-func (w *Worker) Within(state []byte) (bool, *Fault) {
-	return w.evaluate(CallWithin, w.Machine.Spec.Within, true, state)
+func (w *Worker) InConstraint(state []byte) (bool, *Fault) {
+	return w.evaluate(CallConstraint, w.Machine.Spec.Constraint, true, state)
 }
 
 // Terminal reports whether a behaviour may end in state.

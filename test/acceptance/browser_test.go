@@ -393,8 +393,8 @@ func serve(t *testing.T, set string, args ...string) string {
 }
 
 // oddSpecs returns specs that lack something or have errors.
-func oddSpecs() []*model.Entry {
-	odd := []*model.Entry{
+func oddSpecs() []*model.Definition {
+	odd := []*model.Definition{
 		counting("no-actions", "", func(_ *model.Config, s *model.Spec[Small]) { s.Actions = nil }),
 		counting("at-once", "", func(_ *model.Config, s *model.Spec[Small]) { s.Properties = []model.Property[Small]{below("Never", 0)} }),
 		counting("temporal", "", func(_ *model.Config, s *model.Spec[Small]) {
@@ -444,7 +444,7 @@ var hostileLabels = []string{
 }
 
 // hostileSpec returns a spec whose names and texts are the label.
-func hostileSpec(label string) *model.Entry {
+func hostileSpec(label string) *model.Definition {
 	build := func(c *model.Config) *model.Spec[lamp] {
 		forget := !c.Fix("fix", label)
 		return &model.Spec[lamp]{

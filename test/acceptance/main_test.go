@@ -60,13 +60,13 @@ func inBubble(f func()) {
 }
 
 // specSets returns the specs for each value of SPECS.
-func specSets() map[string][]*model.Entry {
-	sets := map[string][]*model.Entry{
+func specSets() map[string][]*model.Definition {
+	sets := map[string][]*model.Definition{
 		"": specs, "bad": badSpecs, "nil": {nil}, "all": spec.All,
 		"odd": oddSpecs(),
 	}
 	for i, label := range hostileLabels {
-		sets[fmt.Sprint("hostile-", i)] = []*model.Entry{hostileSpec(label)}
+		sets[fmt.Sprint("hostile-", i)] = []*model.Definition{hostileSpec(label)}
 	}
 	return sets
 }
@@ -91,7 +91,7 @@ var (
 )
 
 // module is the path of the module of the repository.
-var module = strings.TrimSuffix(reflect.TypeFor[model.Entry]().PkgPath(), "/model")
+var module = strings.TrimSuffix(reflect.TypeFor[model.Definition]().PkgPath(), "/model")
 
 func absolute(path string) string {
 	path, err := filepath.Abs(path)

@@ -19,7 +19,7 @@ type Small struct {
 }
 
 // counting returns a spec that counts from 0 to 3 and starts again, with changes.
-func counting(name, doc string, change func(*model.Config, *model.Spec[Small])) *model.Entry {
+func counting(name, doc string, change func(*model.Config, *model.Spec[Small])) *model.Definition {
 	return model.Define(name, doc, func(c *model.Config) *model.Spec[Small] {
 		s := &model.Spec[Small]{
 			Init: []Small{{}},
@@ -38,11 +38,11 @@ func below(name string, n uint8) model.Property[Small] {
 }
 
 // specs are the specs of most scripts.
-var specs = []*model.Entry{
+var specs = []*model.Definition{
 	counting("bug", "counts one too far", func(c *model.Config, s *model.Spec[Small]) {
 		most := uint8(c.Int("most", 2, 1, 3, "the number to stop at"))
 		fixed := c.Fix("stop", "counting stops in time")
-		c.Alternative("never-start", "nothing is counted")
+		c.OptionalFix("never-start", "nothing is counted")
 		s.Actions[0] = model.Act("Inc",
 			func(s *Small) bool { return s.N < 3 && (!fixed || s.N < most) },
 			func(s *Small) { s.N++ }).Doc("adds one").Fair(model.Weak)
@@ -76,7 +76,7 @@ type Small struct {
 		s.Actions = s.Actions[:1]
 		s.Properties = []model.Property[Small]{model.DeadlockFree[Small]("GoesOn")}
 	}).With(story.About{Bug: "TEST-2"}),
-	diehard.Entry,
+	diehard.Definition,
 	endless,
 	counting("full", "a sequence that is too short", func(_ *model.Config, s *model.Spec[Small]) {
 		s.Actions[1] = model.Act("Reset", func(s *Small) bool { return s.N == 3 }, func(*Small) {
@@ -116,7 +116,7 @@ type Small struct {
 	counting("step", "goes back", func(_ *model.Config, s *model.Spec[Small]) {
 		s.Properties = []model.Property[Small]{model.EveryStep("NeverBack", func(s, t *Small) bool { return s.N <= t.N })}
 	}),
-	twophase.Entry,
+	twophase.Definition,
 	counting("vacuous", "never gets there", func(_ *model.Config, s *model.Spec[Small]) {
 		s.Properties = []model.Property[Small]{
 			model.Reachable("Nine", func(s *Small) bool { return s.N == 9 }),
@@ -201,7 +201,7 @@ var spins = counting("spins", "counts forever in a guard", func(c *model.Config,
 var chance atomic.Uint32
 
 // badSpecs are specs with errors.
-var badSpecs = []*model.Entry{
+var badSpecs = []*model.Definition{
 	counting("bad-chance", "counts by chance", func(_ *model.Config, s *model.Spec[Small]) {
 		s.Actions[0] = model.Act("Inc", func(s *Small) bool { return s.N < 100 }, func(s *Small) { s.N = 1 + uint8(chance.Add(1)%100) })
 		s.Properties = []model.Property[Small]{below("Below", 200)}

@@ -27,11 +27,11 @@ func (w *walker) choose() int {
 	for len(w.choices) > 0 {
 		choice := w.pickWeighted()
 		position := w.choices[choice]
-		if within, fault := w.Evaluator.Within(w.Batch.State(position)); within || fault != nil {
-			// If Within has failed, the walk goes there too: expanding the state then records the fault.
+		if within, fault := w.Evaluator.InConstraint(w.Batch.State(position)); within || fault != nil {
+			// If Constraint has failed, the walk goes there too: expanding the state then records the fault.
 			return position
 		}
-		w.Cut++
+		w.Pruned++
 		w.choices, w.weights = slices.Delete(w.choices, choice, choice+1), slices.Delete(w.weights, choice, choice+1)
 	}
 	return -1

@@ -20,7 +20,7 @@ type counter struct {
 }
 
 // counting returns a spec that counts to 5, with changes.
-func counting(name string, change func(*model.Spec[counter])) *model.Entry {
+func counting(name string, change func(*model.Spec[counter])) *model.Definition {
 	return model.Define(name, "", func(c *model.Config) *model.Spec[counter] {
 		s := &model.Spec[counter]{
 			Init:       []counter{{}},
@@ -33,7 +33,7 @@ func counting(name string, change func(*model.Spec[counter])) *model.Entry {
 }
 
 // odd lacks everything that a spec can lack, and has what few specs have.
-var odd = []*model.Entry{
+var odd = []*model.Definition{
 	counting("plain", func(*model.Spec[counter]) {}),
 	counting("no-properties", func(s *model.Spec[counter]) { s.Properties = nil }),
 	counting("no-actions", func(s *model.Spec[counter]) { s.Actions = nil }),
@@ -127,7 +127,7 @@ func TestMemory(t *testing.T) {
 		s.Properties = nil
 	})
 	var c CheckResult
-	if err := json.Unmarshal(Respond(t.Context(), []*model.Entry{grows},
+	if err := json.Unmarshal(Respond(t.Context(), []*model.Definition{grows},
 		[]byte(`{"ask": "check", "spec": "grows"}`), func(uint64) {}), &c); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
 
 func testHangs(t *testing.T) {
 	type state struct{ N uint8 }
-	specs := []*model.Entry{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
+	specs := []*model.Definition{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
 		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
 	})}
 	for _, op := range []string{"check", "successors"} {

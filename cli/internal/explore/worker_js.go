@@ -9,7 +9,7 @@ import (
 
 // Serve responds to the requests that a page sends to this web worker. It does not return. For each
 // request, the worker posts numbers, which are the progress of a search, and then the response.
-func Serve(specs []*model.Entry) {
+func Serve(specs []*model.Definition) {
 	worker := js.Global()
 	progress := func(states uint64) { worker.Call("postMessage", float64(states)) }
 	worker.Set("onmessage", js.FuncOf(func(_ js.Value, args []js.Value) any {

@@ -38,7 +38,7 @@ func programNames(file string) (name, program string) {
 }
 
 // CheckCommand returns the command line that searches a selection of a spec.
-func CheckCommand(e *model.Entry, sel model.Selection) string {
+func CheckCommand(e *model.Definition, sel model.Selection) string {
 	return Program + " check " + plain.ShellQuote(e.Name) + Flags(sel)
 }
 

@@ -14,7 +14,7 @@ import (
 // A known bug that names something that its spec lacks would silently select fewer checks, so it is a spec error.
 
 // validateBugs returns an error for the first known bug that is declared twice, is incomplete, or names an unknown scenario.
-func validateBugs(e *model.Entry) error {
+func validateBugs(e *model.Definition) error {
 	defaults := catalog.DefaultScenarios(e)
 	for i, b := range e.Bugs {
 		if b.ID == "" || len(b.Properties) == 0 {
@@ -43,7 +43,7 @@ func validateBugs(e *model.Entry) error {
 
 // validateBugNames returns an error for the first property or fix that m lacks, although a known bug lists it for the
 // scenario of m.
-func validateBugNames(e *model.Entry, m *machine.Machine) error {
+func validateBugNames(e *model.Definition, m *machine.Machine) error {
 	isWitness := func(i int) bool { return m.Properties[i].Kind == machine.Witness }
 	for _, b := range e.Bugs {
 		names := catalog.ListedIn(b, m.Config.Scenario)
@@ -55,7 +55,7 @@ func validateBugNames(e *model.Entry, m *machine.Machine) error {
 			}
 		}
 		for _, fix := range b.Fix {
-			declares := func(s machine.Setting) bool { return s.Fix && s.Name == fix || s.Part && fix == "on" }
+			declares := func(s machine.Setting) bool { return s.Fix && s.Name == fix || s.InPatch && fix == "on" }
 			if names != nil && !slices.ContainsFunc(m.Config.Settings, declares) {
 				return bugError(e, b, "there is no fix %s", fix)
 			}
@@ -64,6 +64,6 @@ func validateBugNames(e *model.Entry, m *machine.Machine) error {
 	return nil
 }
 
-func bugError(e *model.Entry, b story.Bug, format string, args ...any) error {
+func bugError(e *model.Definition, b story.Bug, format string, args ...any) error {
 	return &model.SpecError{Spec: e.Name, Err: fmt.Errorf("bug %s: %s", b.ID, fmt.Sprintf(format, args...))}
 }

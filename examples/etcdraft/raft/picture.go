@@ -14,9 +14,9 @@ func (r *rules) picture(p *story.Picture, s *State) {
 		case n.Role != Leader:
 			p.Box(story.Solid, "%v in term %d", n.Role, n.Term)
 		case s.Leader[n.Term] != id:
-			p.Box(story.Wrong, "second leader of term %d", n.Term)
+			p.Box(story.Bad, "second leader of term %d", n.Term)
 		default:
-			p.Box(story.Right, "leader of term %d", n.Term)
+			p.Box(story.Good, "leader of term %d", n.Term)
 		}
 		p.Box(story.Solid, "voters %v", n.Voters)
 		p.Row(id.String() + "'s log")

@@ -8,7 +8,7 @@ import (
 	"mc/modeltest"
 )
 
-func TestSpec(t *testing.T) { modeltest.Run(t, Entry) }
+func TestSpec(t *testing.T) { modeltest.Vet(t, Definition) }
 
 // TestReelected checks that the witness needs two different leaders, and not just a second term.
 func TestReelected(t *testing.T) {
@@ -60,9 +60,9 @@ func TestScenarios(t *testing.T) {
 		{"joining", 8950, 19167, 31},
 	} {
 		t.Run(want.scenario, func(t *testing.T) {
-			r := modeltest.Search(t, Entry, model.Selection{Scenario: want.scenario, Fix: []string{"on"}})
-			if !r.Passed() || !r.Exhausted || r.Cut > 0 {
-				t.Errorf("got passed %v, exhausted %v and %d states cut, want a complete pass", r.Passed(), r.Exhausted, r.Cut)
+			r := modeltest.Search(t, Definition, model.Selection{Scenario: want.scenario, Fix: []string{"on"}})
+			if !r.Passed() || !r.Exhausted || r.Pruned > 0 {
+				t.Errorf("got passed %v, exhausted %v and %d states cut, want a complete pass", r.Passed(), r.Exhausted, r.Pruned)
 			}
 			if r.Distinct != want.distinct || r.Generated != want.generated || r.Depth != want.depth {
 				t.Errorf("got %d distinct, %d generated, depth %d, want %+v", r.Distinct, r.Generated, r.Depth, want)
@@ -72,13 +72,13 @@ func TestScenarios(t *testing.T) {
 }
 
 func TestSnapshotNeeded(t *testing.T) {
-	modeltest.Holds(t, Entry, model.Selection{Scenario: "snapshots"}, "SnapshotNeeded")
+	modeltest.Holds(t, Definition, model.Selection{Scenario: "snapshots"}, "SnapshotNeeded")
 }
 
 // TestTwoLeaders finds etcd-io/etcd#12133: without the fix, a term can have two leaders if a server starts an election
 // while it has to apply a membership change.
 func TestTwoLeaders(t *testing.T) {
-	r := modeltest.Search(t, Entry, model.Selection{Scenario: "membership"}, "ElectionSafety")
+	r := modeltest.Search(t, Definition, model.Selection{Scenario: "membership"}, "ElectionSafety")
 	if got := r.Results[0]; got.Verdict != result.Violated || got.Steps != 21 {
 		t.Errorf("got %s after %d steps, want a violation after 21", got.Verdict, got.Steps)
 	}

@@ -17,7 +17,7 @@ func (endless) Read(p []byte) (int, error) {
 }
 
 func TestEndlessLine(t *testing.T) {
-	m := machinetest.New(t, machinetest.GridEntry(2, nil), model.Selection{})
+	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
 	const want = "line 1: bufio.Scanner: token too long"
 	if _, err := ValidateTrace(m, nil, endless{}); fmt.Sprint(err) != want {
 		t.Errorf("got %v, want %s", err, want)

@@ -31,8 +31,8 @@ type State struct {
 	Schedule model.Seq[Client, [clients]Client] // clients that need resources, in order
 }
 
-// Entry is the spec.
-var Entry = model.Define("allocator", "an allocator of resources that serves all clients", build)
+// Definition is the spec.
+var Definition = model.Define("allocator", "an allocator of resources that serves all clients", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")

@@ -39,11 +39,11 @@ type State struct {
 	Acks model.Seq[Bit, [maxMessages]Bit]
 }
 
-// Entry is the spec.
-var Entry = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
+// Definition is the spec.
+var Definition = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	// A channel has room for one message more than the limit, so that Within can cut the step that exceeds it.
+	// A channel has room for one message more than the limit, so that Constraint can cut the step that exceeds it.
 	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
@@ -85,7 +85,7 @@ func build(c *model.Config) *model.Spec[State] {
 				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
-		Within: func(s *State) bool { return s.Data.Len() <= limit && s.Acks.Len() <= limit },
+		Constraint: func(s *State) bool { return s.Data.Len() <= limit && s.Acks.Len() <= limit },
 	}
 	for _, e := range transfer(values).Init {
 		spec.Init = append(spec.Init, State{Ends: e})

@@ -38,8 +38,8 @@ type State struct {
 	Heard  [maxProcs]Procs `index:"proc"` // whose echoes the process has received
 }
 
-// Entry is the spec.
-var Entry = model.Define("broadcast", "a broadcast among processes that may lie", build)
+// Definition is the spec.
+var Definition = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
 // build returns the broadcast. Initially any f processes are faulty, and the broadcaster has reached any subset of
 // the processes.

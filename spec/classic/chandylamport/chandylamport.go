@@ -44,8 +44,8 @@ type State struct {
 	Snapshot System
 }
 
-// Entry is the spec.
-var Entry = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
+// Definition is the spec.
+var Definition = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 2, maxProcs, "processes")
@@ -108,7 +108,7 @@ func build(c *model.Config) *model.Spec[State] {
 				Doc("all tokens can be on their way in the snapshot"),
 		},
 		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it finite.
-		Within: func(s *State) bool { return s.Snapshot.sum() <= tokens },
+		Constraint: func(s *State) bool { return s.Snapshot.sum() <= tokens },
 	}
 }
 

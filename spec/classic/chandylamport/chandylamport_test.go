@@ -14,11 +14,11 @@ func TestNeverThere(t *testing.T) {
 	there.Moving[1][0] = 1
 	e := model.Define("chandy-lamport", "", func(c *model.Config) *model.Spec[State] {
 		s := build(c)
-		s.Within = func(s *State) bool { return s.Has != there.Has || s.Net[1][0].Index(Token) < 0 }
+		s.Constraint = func(s *State) bool { return s.Has != there.Has || s.Net[1][0].Index(Token) < 0 }
 		s.Properties = []model.Property[State]{
 			model.Reachable("NeverThere", func(t *State) bool {
 				ended := t.Markers[0].Len()+t.Markers[1].Len() == 4
-				return ended && t.Snapshot == there && s.Within(t)
+				return ended && t.Snapshot == there && s.Constraint(t)
 			}),
 		}
 		return s

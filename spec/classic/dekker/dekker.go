@@ -34,8 +34,8 @@ type State struct {
 	Turn Proc    // only the fix uses it
 }
 
-// Entry is the spec.
-var Entry = model.Define("dekker", "two polite processes that may give way to each other forever", build)
+// Definition is the spec.
+var Definition = model.Define("dekker", "two polite processes that may give way to each other forever", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	takeTurns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")

@@ -12,8 +12,8 @@ type State struct{ Small, Big uint8 }
 
 const small, big = 3, 5 // capacity in gallons
 
-// Entry is the spec.
-var Entry = model.Define("die-hard", "measure 4 gallons with jugs of 3 and 5 gallons", build)
+// Definition is the spec.
+var Definition = model.Define("die-hard", "measure 4 gallons with jugs of 3 and 5 gallons", build)
 
 // build returns the puzzle. Both jugs are empty at the start.
 func build(c *model.Config) *model.Spec[State] {

@@ -62,8 +62,8 @@ type State struct {
 	Faults uint8 // of the network so far
 }
 
-// Entry is the spec.
-var Entry = model.Define("handshake", "a connection opened with two segments, or with three", build)
+// Definition is the spec.
+var Definition = model.Define("handshake", "a connection opened with two segments, or with three", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")

@@ -3,7 +3,7 @@
 // answered and it knows of no older request. There is no server: logical clocks put the requests into
 // an order on which all processes agree.
 //
-// The spec teaches how to bound a counter that grows forever. Within limits the clocks, and verdicts
+// The spec teaches how to bound a counter that grows forever. Constraint limits the clocks, and verdicts
 // say that they hold up to this bound.
 package lamport
 
@@ -52,8 +52,8 @@ type State struct {
 	Net   [maxProcs][maxProcs]Channel `index:"proc,proc"` // by sender and receiver
 }
 
-// Entry is the spec.
-var Entry = model.Define("lamport", "a lock without a server, by Lamport", build)
+// Definition is the spec.
+var Definition = model.Define("lamport", "a lock without a server, by Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 1, maxProcs, "processes")
@@ -130,6 +130,6 @@ func build(c *model.Config) *model.Spec[State] {
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
 			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
 		},
-		Within: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
+		Constraint: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
 	}
 }

@@ -80,8 +80,8 @@ func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bo
 // Choice is the state of the abstract spec.
 type Choice struct{ Chosen model.Set[Value, uint8] }
 
-// Entry is the spec.
-var Entry = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
+// Definition is the spec.
+var Definition = model.Define("paxos", "consensus by Paxos, with a set of messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("acceptors", 3, 1, maxAcceptors, "acceptors")

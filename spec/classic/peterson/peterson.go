@@ -76,8 +76,8 @@ type State struct {
 	Last [maxProcs - 1]Name // the process that came last to level l, at index l-1
 }
 
-// Entry is the spec.
-var Entry = model.Define("peterson", "Peterson's lock for n processes", build)
+// Definition is the spec.
+var Definition = model.Define("peterson", "Peterson's lock for n processes", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 3, 2, maxProcs, "processes that share the lock")
@@ -88,7 +88,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Optional:   optional(n),
 		Symmetry: []model.Symmetry[State]{
 			model.Interchangeable("proc", n, func(s *State, r *model.Renaming[Proc]) {
-				model.Move(r, s.At[:])
+				model.Permute(r, s.At[:])
 				for i, name := range s.Last {
 					if name != 0 {
 						s.Last[i] = nameOf(r.To(name.proc()))

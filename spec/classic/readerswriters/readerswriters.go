@@ -36,8 +36,8 @@ type State struct {
 	Queue            model.Seq[Request, [2 * maxActors]Request]
 }
 
-// Entry is the spec.
-var Entry = model.Define("readers-writers", "readers and writers that wait in a queue", build)
+// Definition is the spec.
+var Definition = model.Define("readers-writers", "readers and writers that wait in a queue", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("actors", 2, 1, maxActors, "actors that read and write")

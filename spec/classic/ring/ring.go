@@ -88,8 +88,8 @@ func (p *Process) decide() {
 	}
 }
 
-// Entry is the spec.
-var Entry = model.Define("ring", "election of a leader on a ring by Dolev, Klawe and Rodeh", build).
+// Definition is the spec.
+var Definition = model.Define("ring", "election of a leader on a ring by Dolev, Klawe and Rodeh", build).
 	With(story.About{Scenarios: []story.Scenario{
 		{Name: "large-steps", Default: true},
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},

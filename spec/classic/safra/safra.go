@@ -46,8 +46,8 @@ func (s *State) work() Work {
 	return Work{Active: s.Active, Pending: s.Pending, Detected: quiet && s.Token.Sum+s.Count[0] == 0}
 }
 
-// Entry is the spec.
-var Entry = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
+// Definition is the spec.
+var Definition = model.Define("safra", "termination detection on a ring by Safra (EWD 998)", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("nodes", 2, 1, maxNodes, "nodes on the ring")
@@ -100,7 +100,7 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("Done", func(s *State) bool { return s.work().Detected }).Doc("termination can be detected"),
 		},
 		Terminal: func(s *State) bool { return s.work().Detected },
-		Within: func(s *State) bool {
+		Constraint: func(s *State) bool {
 			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
 			// The counters can grow forever, so the search is cut here. The token sums up several counts, so it gets a
 			// wider limit; the factor is arbitrary.

@@ -13,7 +13,7 @@ import (
 func TestAbstractSpec(t *testing.T) {
 	e := model.Define("detection", "", func(*model.Config) *model.Spec[Work] {
 		s := detection(model.Below[Node]("node", 4), model.Below[Node]("to", 4))
-		s.Within = func(w *Work) bool { return slices.Max(w.Pending[:]) <= 3 }
+		s.Constraint = func(w *Work) bool { return slices.Max(w.Pending[:]) <= 3 }
 		s.Terminal = func(*Work) bool { return true }
 		return s
 	})

@@ -44,8 +44,8 @@ type State struct {
 	MsgAbort  bool                 // "abort" was sent to all
 }
 
-// Entry is the spec.
-var Entry = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
+// Definition is the spec.
+var Definition = model.Define("two-phase", "two-phase commit of Gray and Lamport", build)
 
 // build returns the spec. At the start all managers are working, and nothing is sent.
 func build(c *model.Config) *model.Spec[State] {
@@ -98,7 +98,7 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Symmetry: []model.Symmetry[State]{
 			model.Interchangeable("rm", n, func(s *State, r *model.Renaming[RM]) {
-				model.Move(r, s.Phase[:])
+				model.Permute(r, s.Phase[:])
 				s.Heard, s.Prepared = s.Heard.Renamed(r), s.Prepared.Renamed(r)
 			}),
 		},

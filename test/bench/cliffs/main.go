@@ -12,7 +12,7 @@ import (
 )
 
 func main() {
-	os.Exit(cli.Main([]*model.Entry{
+	os.Exit(cli.Main([]*model.Definition{
 		model.Define("clients", "one temporal property for each client", clients),
 		model.Define("counter", "a long counterexample", counter),
 		model.Define("deep", "thousands of narrow levels", deep),

@@ -20,7 +20,7 @@ import (
 // ristretto adds a key in the background, and drops it if it is busy, unless the caller waits for each key. It evicts
 // keys when it is full. A search that forgets may never end, so it stops at five times the number of states.
 func BenchmarkSeenSet(b *testing.B) {
-	m, err := twophase.Entry.Machine(model.Selection{Set: story.Settings{"rms": 7}})
+	m, err := twophase.Definition.Machine(model.Selection{Set: story.Settings{"rms": 7}})
 	if err != nil {
 		b.Fatal(err)
 	}
