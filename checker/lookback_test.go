@@ -85,7 +85,7 @@ func idleGrid(t testing.TB, at uint8, expand func()) *machine.Machine {
 func wantLasso(t *testing.T, name string, r *result.Search, steps int) {
 	t.Helper()
 	got := r.Result("Ends")
-	if got.Verdict != result.Violated || got.Steps != steps || len(r.LeftOut) > 0 {
+	if got.Verdict != result.Violated || got.Steps != steps || len(r.Fallbacks) > 0 {
 		t.Fatalf("%s: got %+v after %d states (%s), want a lasso of %d steps", name, got, r.Distinct, r.Incomplete, steps)
 	}
 	if err := r.Machine.Verify(got.Behaviour, machine.Goal{}); err != nil {

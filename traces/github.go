@@ -31,7 +31,7 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 // annotation returns the workflow command "::severity properties::message" for a test with some details.
 func (t *junitCase) annotation(details string) string {
 	severity := "warning"
-	if t.Failure != nil || t.Error != nil && t.Error.Type == "fault" {
+	if t.Failure != nil || t.Error != nil && t.Error.Type == "spec error" {
 		severity = "error"
 	}
 	properties := "title=" + githubPropertyEscapes.Replace(clip(t.Name, maxGitHubTitle))

@@ -27,7 +27,7 @@ func TestEncodeGolden(t *testing.T) {
 func TestEncodeComplete(t *testing.T) {
 	tr := handmade()
 	tr.Meaning = "\x1b[31m \u202e \u009b \U000e0001 日本 \\u0041 <&>"
-	strange := documentOf(result.Search{Spec: "\x00", FaultTrace: tr})
+	strange := documentOf(result.Search{Spec: "\x00", EvalErrorTrace: tr})
 	for _, want := range []*Document{documentOf(searches()...), strange} {
 		text := encoded(t, want)
 		for i, line := range strings.Split(text, "\n") {

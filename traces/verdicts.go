@@ -7,7 +7,7 @@ import (
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
 // applies only up to a bound.
-func isQualified(r *result.Result) bool { return r.Vacuous || assumption(r) != "" || r.Bound > 0 }
+func isQualified(r *result.Result) bool { return r.Vacuous || assumption(r) != "" || r.Pruned > 0 }
 
 // assumption returns the reductions that a verdict rests on although they were only sampled, or "".
 func assumption(r *result.Result) string {
@@ -32,8 +32,8 @@ func resultText(r *result.Result) string {
 		text += ", but reachable in another scenario"
 	}
 	text = plain.Join(", ", text, assumption(r))
-	if r.Bound > 0 {
-		text += " (bounded: " + plain.Count(r.Bound, "state") + " cut)"
+	if r.Pruned > 0 {
+		text += " (bounded: " + plain.Count(r.Pruned, "state") + " cut)"
 	}
 	if hasLength(r) {
 		text += ", " + plain.Count(r.Steps, "step")
@@ -63,7 +63,7 @@ func verdictCell(r *result.Result) span {
 		cell.text += " vacuous"
 	}
 	cell.text = plain.Join(" ", cell.text, assumption(r))
-	if r.Bound > 0 {
+	if r.Pruned > 0 {
 		cell.text += " bounded"
 	}
 	return cell

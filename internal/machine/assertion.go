@@ -7,7 +7,7 @@ import (
 
 // Assertions is the name of the optional property that no step fails a model.Assert.
 //
-// A failure unwinds the effect as a panic does, so searches treat it as a [Fault]: they end after its level, and find a
+// A failure unwinds the effect as a panic does, so searches treat it as an [EvalError]: they end after its level, and find a
 // shortest path to the state before the step. Only their result makes it a violation, with [Machine.FailingStep].
 const Assertions = "Assertions"
 
@@ -23,17 +23,17 @@ func (f Failure) String() string {
 }
 
 // Asserts reports whether f, which may be nil, is a failed assertion in a step, and so no error of the spec.
-func (f *Fault) Asserts() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
+func (f *EvalError) Asserts() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
 
 // FailingStep returns b with one more step, which must fail an assertion. The new state is as the effect has left it
 // at the assertion.
 func (m *Machine) FailingStep(b *Behaviour, by Label) *Behaviour {
 	w, last := m.NewWorker(), b.Last()
 	copyWords(w.step, Words(last)) // in case the guard asserts
-	_, _, fault := w.Step(last, by)
+	_, _, evalErr := w.Step(last, by)
 	m.ClearPadding(w.step)
 	failing := b.Prefix(b.Steps())
 	failing.Append(by, Bytes(w.step))
-	failing.Failure = &fault.Failure
+	failing.Failure = &evalErr.Failure
 	return failing
 }

@@ -15,8 +15,8 @@ type Behaviour struct {
 	// steps between them repeat forever. If Loop is the last index, the behaviour stays
 	// in that state.
 	Loop int
-	// Fault is set if the behaviour ends with a fault of the spec.
-	Fault *Fault
+	// EvalError is set if the behaviour ends with a spec error.
+	EvalError *EvalError
 	// Failure is set if the last step fails an assertion. No step follows it.
 	Failure *Failure
 }
@@ -32,7 +32,7 @@ func (b *Behaviour) Append(by Label, next []byte) {
 	b.States, b.Labels = append(b.States, slices.Clone(next)), append(b.Labels, by)
 }
 
-// Prefix returns the first n steps, without a loop or fault. Appending to it does not change b.
+// Prefix returns the first n steps, without a loop or spec error. Appending to it does not change b.
 func (b *Behaviour) Prefix(n int) *Behaviour {
 	return &Behaviour{States: slices.Clip(b.States[:n+1]), Labels: slices.Clip(b.Labels[:n]), Loop: NoLoop}
 }
@@ -62,11 +62,11 @@ func (m *Machine) Replay(b *Behaviour) error {
 		if int(l) >= m.Instances {
 			return fmt.Errorf("step %d: no instance %d", i+1, l)
 		}
-		next, blocked, fault := w.Step(b.States[i], l)
+		next, blocked, evalErr := w.Step(b.States[i], l)
 		switch {
-		case fault.Asserts() && b.Failure != nil && i == b.Steps()-1:
-		case fault != nil:
-			return fmt.Errorf("step %d: %w", i+1, fault)
+		case evalErr.Asserts() && b.Failure != nil && i == b.Steps()-1:
+		case evalErr != nil:
+			return fmt.Errorf("step %d: %w", i+1, evalErr)
 		case blocked != nil:
 			return fmt.Errorf("step %d: %s: %s", i+1, m.Instance(b.States[i], l), blocked.Reason)
 		case string(next) != string(b.States[i+1]):

@@ -21,7 +21,7 @@ const (
 	CallRename                     // a renaming of symmetric members
 )
 
-// Where returns the name of the called function for Fault.Where.
+// Where returns the name of the called function for EvalError.Where.
 func (m *Machine) Where(c *Call) string {
 	switch c.Kind {
 	case CallStep:
@@ -41,7 +41,7 @@ func (m *Machine) Where(c *Call) string {
 const (
 	whereConstraint = "Constraint"
 	whereTerminal   = "Terminal"
-	// WhereRename is the Fault.Where of a function that renames symmetric members.
+	// WhereRename is the EvalError.Where of a function that renames symmetric members.
 	WhereRename = "renaming"
 )
 

@@ -6,7 +6,7 @@ import (
 )
 
 // Evaluator decides whether a state, step or behaviour violates a property, reaches a
-// witness, is a deadlock, or reveals a fault of the spec. All engines and tools use it,
+// witness, is a deadlock, or reveals a spec error. All engines and tools use it,
 // so they agree.
 //
 // An Evaluator must only be used by one goroutine at a time.
@@ -32,29 +32,29 @@ func (m *Machine) NewEvaluator(properties []int) *Evaluator {
 }
 
 // Goal is what a behaviour can lead to: a violated property, a witness that is reached,
-// or a fault of the spec.
+// or a spec error.
 type Goal struct {
-	Property  int  // index into Machine.Properties
-	SpecFault bool // whether it is a fault of the spec; if so, Property is 0
+	Property      int  // index into Machine.Properties
+	EvalErrorGoal bool // whether it is a spec error; if so, Property is 0
 }
 
 // Reaches reports whether the state to reaches the goal. For a step invariant, it checks the step between from and to;
 // from is nil if to is the first state. For temporal properties, see [Machine.Verify].
-func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
-	if goal.SpecFault {
-		return e.Fault(to) != nil, nil
+func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *EvalError) {
+	if goal.EvalErrorGoal {
+		return e.EvalError(to) != nil, nil
 	}
 	properties := []int{goal.Property}
 	switch e.Machine.Properties[goal.Property].Kind.Scope() {
 	case OnStates:
-		position, fault := e.CheckState(to, properties)
-		return position >= 0, fault
+		position, evalErr := e.CheckState(to, properties)
+		return position >= 0, evalErr
 	case OnSteps:
 		if from == nil || bytes.Equal(from, to) {
 			return false, nil // there is no step, or it stutters
 		}
-		position, fault := e.CheckStep(from, to, properties)
-		return position >= 0, fault
+		position, evalErr := e.CheckStep(from, to, properties)
+		return position >= 0, evalErr
 	case InSteps:
 		return false, nil
 	default:
@@ -65,17 +65,17 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *Fault) {
 // AppendReached appends to reached the properties that are violated and the witnesses that are true.
 // If from is nil, it checks the state to, and all properties must have the scope OnStates. Otherwise
 // it checks the step, which must lead to a different state, and all must have the scope OnSteps.
-func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([]int, *Fault) {
+func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([]int, *EvalError) {
 	for len(properties) > 0 {
 		var at int
-		var fault *Fault
+		var evalErr *EvalError
 		if from == nil {
-			at, fault = e.CheckState(to, properties)
+			at, evalErr = e.CheckState(to, properties)
 		} else {
-			at, fault = e.CheckStep(from, to, properties)
+			at, evalErr = e.CheckStep(from, to, properties)
 		}
 		if at < 0 {
-			return reached, fault
+			return reached, evalErr
 		}
 		reached, properties = append(reached, properties[at]), properties[at+1:]
 	}
@@ -84,100 +84,100 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 
 // AppendDeadlocks appends the properties, which must have the scope OnEnds, to reached unless the state is terminal.
 // The state must have no step to a different one.
-func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *Fault) {
-	terminal, fault := e.Terminal(state)
-	if terminal || fault != nil {
-		return reached, fault
+func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *EvalError) {
+	terminal, evalErr := e.Terminal(state)
+	if terminal || evalErr != nil {
+		return reached, evalErr
 	}
 	return append(reached, properties...), nil
 }
 
 // Steps returns the steps from state to different states, in the order of their labels.
 // It ignores the spec's bound. The batch is valid until the next call of a method of e.
-func (e *Evaluator) Steps(state []byte) (*Batch, *Fault) {
+func (e *Evaluator) Steps(state []byte) (*Batch, *EvalError) {
 	e.steps.Truncate(0)
-	fault := e.Expand(state, e.steps)
+	evalErr := e.Expand(state, e.steps)
 	e.steps.DropAllStuttering(state)
-	return e.steps, fault
+	return e.steps, evalErr
 }
 
 // deadlock reports whether state has no step to a different state although it is within
 // the bound and not terminal.
-func (e *Evaluator) deadlock(state []byte) (bool, *Fault) {
-	within, fault := e.InConstraint(state)
-	if !within || fault != nil {
-		return false, fault
+func (e *Evaluator) deadlock(state []byte) (bool, *EvalError) {
+	within, evalErr := e.InConstraint(state)
+	if !within || evalErr != nil {
+		return false, evalErr
 	}
-	if steps, fault := e.Steps(state); steps.Len() > 0 || fault != nil {
-		return false, fault
+	if steps, evalErr := e.Steps(state); steps.Len() > 0 || evalErr != nil {
+		return false, evalErr
 	}
-	terminal, fault := e.Terminal(state)
-	return !terminal && fault == nil, fault
+	terminal, evalErr := e.Terminal(state)
+	return !terminal && evalErr == nil, evalErr
 }
 
-// Fault returns the first fault found when checking state and the steps from it, or nil.
-func (e *Evaluator) Fault(state []byte) *Fault {
-	if fault := e.Machine.OverflowFault(state); fault != nil {
-		return fault
+// EvalError returns the first spec error found when checking state and the steps from it, or nil.
+func (e *Evaluator) EvalError(state []byte) *EvalError {
+	if evalErr := e.Machine.OverflowEvalError(state); evalErr != nil {
+		return evalErr
 	}
 	for _, p := range e.properties {
-		if _, fault := e.Values(p, state); fault != nil {
-			return fault
+		if _, evalErr := e.Values(p, state); evalErr != nil {
+			return evalErr
 		}
 	}
-	within, fault := e.InConstraint(state)
-	if !within || fault != nil { // a search takes no steps from a state beyond the bound
-		return fault
+	within, evalErr := e.InConstraint(state)
+	if !within || evalErr != nil { // a search takes no steps from a state beyond the bound
+		return evalErr
 	}
-	steps, fault := e.Steps(state)
-	if fault != nil {
-		return fault
+	steps, evalErr := e.Steps(state)
+	if evalErr != nil {
+		return evalErr
 	}
 	for i := range steps.Len() {
-		if _, fault := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); fault != nil {
-			return fault
+		if _, evalErr := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); evalErr != nil {
+			return evalErr
 		}
 	}
 	if steps.Len() == 0 { // only then does a search ask whether the spec may end here
-		_, fault = e.Terminal(state)
+		_, evalErr = e.Terminal(state)
 	}
-	return fault
+	return evalErr
 }
 
-// Recheck returns a fault if the spec is not deterministic in a state. The caller has expanded the state once, and b
+// Recheck returns a spec error if the spec is not deterministic in a state. The caller has expanded the state once, and b
 // has its successors from the index first on. Recheck expands it again and compares the successors. It also evaluates
 // each property twice.
-func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *Fault {
+func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *EvalError {
 	e.again.Truncate(0)
-	if fault := e.Expand(state, e.again); fault != nil {
-		return fault
+	if evalErr := e.Expand(state, e.again); evalErr != nil {
+		return evalErr
 	}
 	if by, differ := FirstDifference(b, first, e.again); differ {
-		return &Fault{
+		return &EvalError{
 			Kind: Nondeterministic, Where: e.Machine.Instance(state, by).String(), Call: &Call{Label: by},
 			What: "expanding one state twice gave different successors",
 		}
 	}
 	for _, p := range e.properties {
-		once, _ := e.Values(p, state) // the regular check of the property reports its faults
+		once, _ := e.Values(p, state) // the regular check of the property reports its spec errors
 		if twice, _ := e.Values(p, state); once != twice {
-			return e.Machine.FaultIn(&Call{Kind: CallProperty, Property: p}, Nondeterministic, "it was true and false of one state")
+			return e.Machine.EvalErrorIn(&Call{Kind: CallProperty, Property: p}, Nondeterministic, "it was true and false of one state")
 		}
 	}
 	return nil
 }
 
 // RecheckOften expands a state and calls Recheck several times, since a spec may differ only now and then. It returns
-// nil if the first expansion has a fault.
-func (e *Evaluator) RecheckOften(state []byte) (fault *Fault) {
+// nil if the first expansion has a spec error.
+func (e *Evaluator) RecheckOften(state []byte) (evalErr *EvalError) {
 	const repetitions = 16
 	e.steps.Truncate(0)
 	if e.Expand(state, e.steps) == nil {
-		for i := 0; i < repetitions && fault == nil; i++ {
-			fault = e.Recheck(state, e.steps, 0)
+		for i := 0; i < repetitions && evalErr == nil; i++ {
+			evalErr = e.Recheck(state, e.steps, 0)
 		}
 	}
-	return fault
+	return evalErr
 }
 
 // Requested returns the given properties, sorted and without duplicates. If properties is nil, it returns those that

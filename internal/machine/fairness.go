@@ -44,25 +44,25 @@ const MaxConditions = 1 << 12
 // Condition is a single fairness condition on a set of instances. A Fairness with Per
 // has one Condition for each value of the parameter.
 type Condition struct {
-	Name     string // "WF(Grant)", "SF(Grant(client=1))", "WF(client, writer=w1)"
-	Subject  string // the part of Name in parentheses
-	Strength Strength
-	Labels   []Label // instances that count in every state
-	Moves    []Move  // instances that count only with a certain element
+	Name         string // "WF(Grant)", "SF(Grant(client=1))", "WF(client, writer=w1)"
+	Subject      string // the part of Name in parentheses
+	Strength     Strength
+	Labels       []Label       // instances that count in every state
+	InstanceKeys []InstanceKey // instances that count only with a certain element
 }
 
 // Has reports whether a move counts for the condition.
-func (c *Condition) Has(move Move) bool {
-	return slices.Contains(c.Labels, move.Label) || slices.Contains(c.Moves, move)
+func (c *Condition) Has(move InstanceKey) bool {
+	return slices.Contains(c.Labels, move.Label) || slices.Contains(c.InstanceKeys, move)
 }
 
 // Counts reports whether any of the moves counts for the condition.
-func (c *Condition) Counts(moves []Move) bool { return slices.ContainsFunc(moves, c.Has) }
+func (c *Condition) Counts(moves []InstanceKey) bool { return slices.ContainsFunc(moves, c.Has) }
 
 // Conditions returns the fairness conditions of the machine in order of declaration. The elements of collections are
 // not known in advance, so there are conditions for single elements only for the given moves. Pass all moves that are
 // enabled in the states of interest.
-func (m *Machine) Conditions(moves ...Move) (all []Condition) {
+func (m *Machine) Conditions(moves ...InstanceKey) (all []Condition) {
 	for _, f := range m.Fairness {
 		all = append(all, m.conditionsOf(f, moves)...)
 	}
@@ -117,14 +117,14 @@ func (m *Machine) ConditionFor(action int, s Strength) Condition {
 
 // conditionsOf returns the conditions of one fairness declaration: a single one, or one for each value of the parameter
 // f.Per.
-func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
+func (m *Machine) conditionsOf(f Fairness, moves []InstanceKey) (all []Condition) {
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
 	operator := "WF" // as in TLA+
 	if f.Strength == Strong {
 		operator = "SF"
 	}
 	index := map[any]int{} // into all, by the result of keyOf
-	conditionOf := func(move Move) *Condition {
+	conditionOf := func(move InstanceKey) *Condition {
 		key, name := m.keyOf(&f, move, byValue)
 		if _, known := index[key]; !known {
 			index[key] = len(all)
@@ -136,14 +136,14 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 		a, labels, _ := m.instancesNamed(name) // New has validated the name
 		for _, l := range labels {
 			if !f.byElement(a) {
-				c := conditionOf(Move{Label: l})
+				c := conditionOf(InstanceKey{Label: l})
 				c.Labels = append(c.Labels, l)
 				continue
 			}
 			for _, move := range moves {
 				if move.Label == l {
 					c := conditionOf(move)
-					c.Moves = append(c.Moves, move)
+					c.InstanceKeys = append(c.InstanceKeys, move)
 				}
 			}
 		}
@@ -153,7 +153,7 @@ func (m *Machine) conditionsOf(f Fairness, moves []Move) (all []Condition) {
 
 // keyOf returns a key for the condition of f that a move counts for, and its name in reports. byValue must be true if
 // f.Per ranges over the elements of a collection.
-func (m *Machine) keyOf(f *Fairness, move Move, byValue bool) (key any, subject string) {
+func (m *Machine) keyOf(f *Fairness, move InstanceKey, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
 	switch f.Per {
 	case "": // all moves share one condition
@@ -183,7 +183,7 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 	a = &m.Actions[m.Action(action)]
 	// A name cannot select an element of a collection.
 	withoutElement := func(l Label) Instance {
-		in := m.InstanceOf(Move{Label: l})
+		in := m.InstanceOf(InstanceKey{Label: l})
 		if a.Element != nil {
 			in.Args = in.Args[:len(in.Args)-1]
 		}

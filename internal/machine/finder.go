@@ -20,7 +20,7 @@ func findersOf(m *Machine) *sync.Pool {
 	}}
 }
 
-// expand sets f.steps to the steps from f.from. It panics with a *Fault if the spec has one.
+// expand sets f.steps to the steps from f.from. It panics with a *EvalError if the spec has one.
 func (f *stepFinder) expand() {
 	// Consecutive calls usually have the same state, since a search checks its steps one after the other.
 	if string(f.expanded) == string(f.from) {
@@ -28,8 +28,8 @@ func (f *stepFinder) expand() {
 	}
 	f.expanded = f.expanded[:0] // after a panic, f.steps must not count as valid
 	f.steps.Truncate(0)
-	if fault := f.Expand(f.from, f.steps); fault != nil {
-		panic(fault)
+	if evalErr := f.Expand(f.from, f.steps); evalErr != nil {
+		panic(evalErr)
 	}
 	f.expanded = append(f.expanded, f.from...)
 }

@@ -25,12 +25,12 @@ func (m *Machine) Follow(from []byte, steps []string) (*Behaviour, *StepError) {
 		if !exists {
 			return b, &StepError{Step: i + 1, Name: name, Why: "there is no such action, argument or element"}
 		}
-		next, blocked, fault := w.Step(b.Last(), l)
+		next, blocked, evalErr := w.Step(b.Last(), l)
 		switch {
-		case fault.Asserts() && i == len(steps)-1:
+		case evalErr.Asserts() && i == len(steps)-1:
 			return m.FailingStep(b, l), nil
-		case fault != nil:
-			return b, &StepError{Step: i + 1, Name: name, Why: fault.Error()}
+		case evalErr != nil:
+			return b, &StepError{Step: i + 1, Name: name, Why: evalErr.Error()}
 		case blocked != nil:
 			return b, &StepError{Step: i + 1, Name: name, Why: blocked.Reason}
 		}

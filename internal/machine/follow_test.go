@@ -164,8 +164,8 @@ func TestShows(t *testing.T) {
 				t.Fatal(misfit)
 			}
 			b.Loop = c.loop
-			goal := machine.Goal{SpecFault: c.property == ""}
-			if !goal.SpecFault {
+			goal := machine.Goal{EvalErrorGoal: c.property == ""}
+			if !goal.EvalErrorGoal {
 				goal.Property = m.Property(c.property)
 			}
 			n, err := m.StepsToGoal(b, goal)

@@ -26,7 +26,7 @@ const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
 	OnEnds                    // in the states without such a step
-	InSteps                   // by the steps themselves, which end with a [Fault]
+	InSteps                   // by the steps themselves, which end with an [EvalError]
 	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 

@@ -405,15 +405,15 @@ func TestFullCollectionIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, _, ofStep := m.NewWorker().Step(m.Init[0], m.Actions[1].First)
-		for _, fault := range []*machine.Fault{ofStep, m.NewWorker().Expand(m.Init[0], m.NewBatch(1))} {
-			if !strings.Contains(fmt.Sprint(fault), "is full: the bound of "+want+" is 1") {
-				t.Errorf("got %v, want the name %s", fault, want)
+		for _, evalErr := range []*machine.EvalError{ofStep, m.NewWorker().Expand(m.Init[0], m.NewBatch(1))} {
+			if !strings.Contains(fmt.Sprint(evalErr), "is full: the bound of "+want+" is 1") {
+				t.Errorf("got %v, want the name %s", evalErr, want)
 			}
 		}
 	}
 }
 
-func TestFaults(t *testing.T) {
+func TestEvalErrors(t *testing.T) {
 	full := func(s *lock) {
 		var q model.Seq[uint8, [1]uint8]
 		q.Push(1)
@@ -423,7 +423,7 @@ func TestFaults(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		action model.Action[lock]
-		kind   machine.FaultKind
+		kind   machine.EvalErrorKind
 		want   string
 	}{
 		{"panicking effect", model.Act("A", yes, func(s *lock) { panic("boom") }), machine.Panicked, "A: panic: boom"},

@@ -82,9 +82,9 @@ func setNarrating(n *Narration, inProgress bool) {
 }
 
 // Narrate repeats the effect of the step from s to t, and returns what it says. If the effect panics, Narrate
-// returns the fault and an empty narration. The narration is also empty if the effect does not lead to t, since
+// returns the spec error and an empty narration. The narration is also empty if the effect does not lead to t, since
 // it would describe another step. After a failed assertion, it has what was said until then.
-func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) {
+func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, evalErr *EvalError) {
 	action, at := m.Locate(by)
 	n := &Narration{state: m.Clone(s)}
 	setNarrating(n, true)
@@ -94,7 +94,7 @@ func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, fault *Fault) 
 		if _, asserted := r.(Failure); asserted {
 			said = *n
 		} else if r != nil {
-			fault = FaultOf(r, "story.Say")
+			evalErr = EvalErrorOf(r, "story.Say")
 		}
 	}()
 	m.Actions[action].Apply(StatePtr(&n.state[0]), at)

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// Normalize replaces a state by its normal form. After a fault, the state is unchanged.
-func (w *Worker) Normalize(state []byte) (fault *Fault) {
+// Normalize replaces a state by its normal form. After a spec error, the state is unchanged.
+func (w *Worker) Normalize(state []byte) (evalErr *EvalError) {
 	view := w.Machine.Spec.View
 	if view == nil {
 		return nil
 	}
-	defer w.recoverFault(&fault)
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallView, 0)
 	w.load(state) // stays as it is, for Calling
 	copyWords(w.next, w.from)
@@ -53,11 +53,11 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	b.Loop = loop
 	// Each round satisfies at least one more condition.
 	for before := MaxConditions + 1; complete && m.Spec.View != nil && loop < b.Steps(); before = len(owed) {
-		states, _ := e.Loop(b) // after a fault it is empty, and nothing is owed
+		states, _ := e.Loop(b) // after a spec error it is empty, and nothing is owed
 		for i := range states {
 			// Other steps may have the same successor only in this round.
-			if move := m.Move(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
-				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other Move) bool { return other != move })
+			if move := m.InstanceKey(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
+				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other InstanceKey) bool { return other != move })
 			}
 		}
 		owed = slices.DeleteFunc(m.ConditionsOn(states), func(c Condition) bool { return len(states) == 0 || c.satisfiedBy(states) })
@@ -79,13 +79,13 @@ func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool
 	for _, target := range normal {
 		from, steps := b.Last(), e.steps
 		steps.Truncate(0)
-		_ = e.Expand(from, steps) // after a fault there are no steps
+		_ = e.Expand(from, steps) // after a spec error there are no steps
 		best := -1
 		for i, l := range steps.Labels {
 			if !bytes.Equal(m.Normal(steps.State(i)), target) {
 				continue
 			}
-			move, stutters := m.Move(from, l), bytes.Equal(steps.State(i), from)
+			move, stutters := m.InstanceKey(from, l), bytes.Equal(steps.State(i), from)
 			if !stutters && slices.ContainsFunc(owed, func(c Condition) bool { return c.Has(move) }) {
 				best, owed = i, slices.DeleteFunc(owed, func(c Condition) bool { return c.Has(move) })
 				break

@@ -9,7 +9,7 @@ import (
 // A counter that grows forever has infinitely many values in the real system. In a spec it wraps around, which closes a
 // loop that the system does not have. Go does not report that, but a counter passes the end of its range first. So each
 // type has a margin: its highest eighth, and for a signed type also its lowest. A state with an integer in its margin
-// is a fault, unless the field has the tag wrap:"ok".
+// is a spec error, unless the field has the tag wrap:"ok".
 
 // integerWord has the highest bit of each integer in one word of a state that must keep out of its margin.
 type integerWord struct {
@@ -60,8 +60,8 @@ func (m *Machine) AnyNearOverflow(b *Batch, positions []int) bool {
 	return found != 0
 }
 
-// OverflowFault returns the fault for the first integer of a state that is in its margin, or nil.
-func (m *Machine) OverflowFault(state []byte) *Fault {
+// OverflowEvalError returns the spec error for the first integer of a state that is in its margin, or nil.
+func (m *Machine) OverflowEvalError(state []byte) *EvalError {
 	if !m.NearOverflow(state) {
 		return nil
 	}
@@ -73,5 +73,5 @@ func (m *Machine) OverflowFault(state []byte) *Fault {
 	})]
 	const text = `%d is in the last eighth of %s; widen the type, bound the value, or tag the field wrap:"ok"`
 	name := m.nameOfPart(f.Type, func(offset uintptr) bool { return offset == f.Offset })
-	return &Fault{Kind: Overflow, Where: "field " + name, What: fmt.Sprintf(text, f.Value(state).Interface(), f.Type.Kind())}
+	return &EvalError{Kind: Overflow, Where: "field " + name, What: fmt.Sprintf(text, f.Value(state).Interface(), f.Type.Kind())}
 }

@@ -90,7 +90,7 @@ func (r *Refinement) mapTo(s StatePtr, a []byte) {
 }
 
 // allowsStep reports whether the step from s to t changes nothing in the abstract state or is a step
-// of the abstract machine. It panics with a *Fault if the abstract machine has one.
+// of the abstract machine. It panics with a *EvalError if the abstract machine has one.
 func (r *Refinement) allowsStep(s, t StatePtr) bool {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)

@@ -6,7 +6,7 @@ import (
 )
 
 // Search is a breadth-first search from the states that t has at first. It adds the successors of each state to t,
-// and then yields the state. It goes on after a fault of the spec.
+// and then yields the state. It goes on after a spec error.
 //
 // Search is only for small state spaces: it has no limits, and hangs if a function of the spec hangs. Use package
 // checker for larger ones.
@@ -15,7 +15,7 @@ func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 		v := &Visit{Steps: w.Machine.NewBatch(4)}
 		for ; v.At < t.Len(); v.At++ { // t is the queue, and grows in the loop
 			v.State, v.To = t.State(v.At), v.To[:0]
-			v.InConstraint, v.Fault = w.Successors(v.State, v.Steps)
+			v.InConstraint, v.EvalError = w.Successors(v.State, v.Steps)
 			for i, by := range v.Steps.Labels {
 				v.To = append(v.To, t.Add(v.Steps.State(i), by, v.At))
 			}
@@ -30,19 +30,19 @@ func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 type Visit struct {
 	At           int // the number of the state
 	State        []byte
-	InConstraint bool   // whether it is within the bound
-	Fault        *Fault // of the bound or of a step
-	Steps        *Batch // including those that change nothing
-	To           []int  // the number of the state after each step
+	InConstraint bool       // whether it is within the bound
+	EvalError    *EvalError // of the bound or of a step
+	Steps        *Batch     // including those that change nothing
+	To           []int      // the number of the state after each step
 }
 
 // Successors replaces the contents of out by the successors of a state. If the state is not within the bound, or there
-// is a fault, out is empty.
-func (w *Worker) Successors(state []byte, out *Batch) (within bool, fault *Fault) {
+// is a spec error, out is empty.
+func (w *Worker) Successors(state []byte, out *Batch) (within bool, evalErr *EvalError) {
 	out.Truncate(0)
-	within, fault = w.InConstraint(state)
-	if !within || fault != nil {
-		return false, fault
+	within, evalErr = w.InConstraint(state)
+	if !within || evalErr != nil {
+		return false, evalErr
 	}
 	return true, w.Expand(state, out)
 }

@@ -7,7 +7,7 @@ import (
 
 // Worker evaluates a machine for one goroutine. States are slices of Machine.StateBytes
 // bytes, aligned to 8 bytes. Errors in the spec's functions, including panics, are
-// returned as a Fault.
+// returned as an EvalError.
 type Worker struct {
 	_       memory.Padding // keeps other cores' data off this cache line
 	Machine *Machine
@@ -62,29 +62,29 @@ func (m *Machine) NewWorker() *Worker {
 func (w *Worker) load(state []byte) { copyWords(w.from, Words(state)) }
 
 // Expand appends all successors of state to out, in the order of their labels.
-// Successors equal to state are included. If it returns a fault, it has appended
+// Successors equal to state are included. If it returns a spec error, it has appended
 // nothing.
-func (w *Worker) Expand(state []byte, out *Batch) *Fault {
+func (w *Worker) Expand(state []byte, out *Batch) *EvalError {
 	first := out.Len()
 	for {
-		fault := w.expand(state, out)
-		if fault == nil {
+		evalErr := w.expand(state, out)
+		if evalErr == nil {
 			return nil
 		}
 		out.Truncate(first)
 		if w.expansion.Count < len(w.expansion.Labels) {
-			return fault
+			return evalErr
 		}
-		// The batch was full. For speed, an action does not test for room, but panics, which looks like a fault.
-		// Try again with more room: a real fault of the spec occurs again.
+		// The batch was full. For speed, an action does not test for room, but panics, which looks like a spec error.
+		// Try again with more room: a real spec error occurs again.
 		out.grow()
 	}
 }
 
-// expand is Expand without growing out: it returns a fault if the room runs out. Its parts are in one function because
+// expand is Expand without growing out: it returns a spec error if the room runs out. Its parts are in one function because
 // it runs for every state of a search.
-func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
-	defer w.recoverFault(&fault)
+func (w *Worker) expand(state []byte, out *Batch) (evalErr *EvalError) {
+	defer w.recoverEvalError(&evalErr)
 	first := out.Len()
 	x := &w.expansion
 	w.call.begin(CallStep, 0)
@@ -108,9 +108,9 @@ func (w *Worker) expand(state []byte, out *Batch) (fault *Fault) {
 	return nil
 }
 
-// findWriter returns the fault for an expansion that has changed its state. It evaluates the guards one by one, to
+// findWriter returns the spec error for an expansion that has changed its state. It evaluates the guards one by one, to
 // name the first one that writes.
-func (w *Worker) findWriter(state []byte) *Fault {
+func (w *Worker) findWriter(state []byte) *EvalError {
 	for _, a := range w.Machine.Actions {
 		if a.Excluded {
 			continue
@@ -123,11 +123,11 @@ func (w *Worker) findWriter(state []byte) *Fault {
 			if !equalWords(w.from, Words(state)) {
 				l := a.First + Label(n)
 				where := "guard of " + w.Machine.Instance(state, l).String()
-				return &Fault{Kind: Writes, Where: where, Label: l, InStep: true, Call: &Call{Label: l}}
+				return &EvalError{Kind: Writes, Where: where, Label: l, InStep: true, Call: &Call{Label: l}}
 			}
 		}
 	}
-	return &Fault{Kind: Writes, Where: "a guard or effect", What: "it changes the state that the step starts from"}
+	return &EvalError{Kind: Writes, Where: "a guard or effect", What: "it changes the state that the step starts from"}
 }
 
 // Blocker is the reason why a step is not enabled. Workers share blockers, so they must not be changed.
@@ -143,8 +143,8 @@ var (
 
 // Step returns the successor of state by one instance, or else why the instance is not enabled.
 // The successor is valid until the next call.
-func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fault *Fault) {
-	defer w.recoverFault(&fault)
+func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, evalErr *EvalError) {
+	defer w.recoverEvalError(&evalErr)
 	i, at := w.Machine.Locate(by)
 	a := &w.Machine.Actions[i]
 	if a.Excluded {
@@ -165,41 +165,41 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, fa
 
 // InConstraint reports whether state is within the spec's bound. Only such states have
 // successors.
-func (w *Worker) InConstraint(state []byte) (bool, *Fault) {
+func (w *Worker) InConstraint(state []byte) (bool, *EvalError) {
 	return w.evaluate(CallConstraint, w.Machine.Spec.Constraint, true, state)
 }
 
 // Terminal reports whether a behaviour may end in state.
-func (w *Worker) Terminal(state []byte) (bool, *Fault) {
+func (w *Worker) Terminal(state []byte) (bool, *EvalError) {
 	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, false, state)
 }
 
 // evaluate evaluates a predicate of the spec, or returns missing if f is nil.
-func (w *Worker) evaluate(kind CallKind, f func(StatePtr) bool, missing bool, state []byte) (yes bool, fault *Fault) {
+func (w *Worker) evaluate(kind CallKind, f func(StatePtr) bool, missing bool, state []byte) (yes bool, evalErr *EvalError) {
 	if f == nil {
 		return missing, nil
 	}
-	defer w.recoverFault(&fault)
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(kind, 0)
 	w.load(state)
 	yes = f(w.expansion.From)
 	w.call.end()
-	return yes, w.writeFault(kind, 0, state)
+	return yes, w.writeEvalError(kind, 0, state)
 }
 
-// writeFault returns a fault if the last call has written to w.from, its copy of state.
-func (w *Worker) writeFault(kind CallKind, property int, state []byte) *Fault {
+// writeEvalError returns a spec error if the last call has written to w.from, its copy of state.
+func (w *Worker) writeEvalError(kind CallKind, property int, state []byte) *EvalError {
 	if equalWords(w.from, Words(state)) {
 		return nil
 	}
-	return w.Machine.FaultIn(&Call{Kind: kind, Property: property}, Writes, "")
+	return w.Machine.EvalErrorIn(&Call{Kind: kind, Property: property}, Writes, "")
 }
 
 // CheckState evaluates invariants and witnesses in state. It returns the position in properties of the first one
 // that is a violated invariant or a reached witness, or -1.
-func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *Fault) {
+func (w *Worker) CheckState(state []byte, properties []int) (found int, evalErr *EvalError) {
 	found = -1 // also when a property panics
-	defer w.recoverFault(&fault)
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	w.load(state)
 	for i, n := range properties {
@@ -208,7 +208,7 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 		matches := p.P(w.expansion.From) == (p.Kind == Witness) // a witness is true, or an invariant is false
 		if !equalWords(w.from, Words(state)) {
 			w.call.end()
-			return -1, w.writeFault(CallProperty, n, state)
+			return -1, w.writeEvalError(CallProperty, n, state)
 		}
 		if matches {
 			found = i
@@ -220,10 +220,10 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, fault *F
 }
 
 // SkipPassingStates is the fast path of [Worker.CheckState]. It drops positions in b from the front of states, so that
-// rest begins with the first state that may violate a property, reach a witness or cause a fault.
+// rest begins with the first state that may violate a property, reach a witness or cause a spec error.
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
-	var fault *Fault // ignored: after a panic, rest begins with the state that caused it
-	defer w.recoverFault(&fault)
+	var evalErr *EvalError // ignored: after a panic, rest begins with the state that caused it
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	for rest = states; len(rest) > 0; rest = rest[1:] {
 		state := Words(b.State(rest[0]))
@@ -247,9 +247,9 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 
 // CheckStep evaluates step invariants on the step between two states. It returns the position in properties of the
 // first one that is violated, or -1.
-func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault *Fault) {
+func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, evalErr *EvalError) {
 	found = -1 // also when a property panics
-	defer w.recoverFault(&fault)
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	w.load(from)
 	copyWords(w.next, Words(to))
@@ -258,7 +258,7 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 		holds := w.Machine.Properties[n].Step(w.expansion.From, StatePtr(&w.next[0]))
 		if !equalWords(w.from, Words(from)) || !equalWords(w.next, Words(to)) {
 			w.call.end()
-			return -1, w.Machine.FaultIn(&Call{Kind: CallProperty, Property: n}, Writes, "")
+			return -1, w.Machine.EvalErrorIn(&Call{Kind: CallProperty, Property: n}, Writes, "")
 		}
 		if !holds {
 			found = i
@@ -272,9 +272,9 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, fault 
 // SkipPassingSteps is the fast path of [Worker.CheckStep], for the steps to the positions first to end-1 in b. It
 // returns a position before which all steps pass.
 func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, properties []int) (passed int) {
-	passed = first   // also when a property panics or writes
-	var fault *Fault // ignored: CheckStep finds it again
-	defer w.recoverFault(&fault)
+	passed = first         // also when a property panics or writes
+	var evalErr *EvalError // ignored: CheckStep finds it again
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	w.load(from)
 	i := first
@@ -301,9 +301,9 @@ steps:
 
 // Values evaluates the predicates of a property in a state. With a Monitor, bit i is its i-th predicate. Otherwise
 // bit 0 is Property.P, and bit 1 is Property.Q.
-func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *Fault) {
+func (w *Worker) Values(property int, state []byte) (v temporal.Values, evalErr *EvalError) {
 	p := &w.Machine.Properties[property]
-	defer w.recoverFault(&fault)
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, property)
 	w.load(state)
 	if p.P != nil && p.P(w.expansion.From) {
@@ -320,12 +320,12 @@ func (w *Worker) Values(property int, state []byte) (v temporal.Values, fault *F
 		}
 	}
 	w.call.end()
-	return v, w.writeFault(CallProperty, property, state)
+	return v, w.writeEvalError(CallProperty, property, state)
 }
 
-// recoverFault turns a panic of the current call into a fault. It does not recover from
+// recoverEvalError turns a panic of the current call into a spec error. It does not recover from
 // runtime.Goexit: the goroutine ends, and Calling still returns the call.
-func (w *Worker) recoverFault(fault **Fault) {
+func (w *Worker) recoverEvalError(evalErr **EvalError) {
 	r := recover()
 	if r == nil {
 		return
@@ -338,15 +338,15 @@ func (w *Worker) recoverFault(fault **Fault) {
 		full.name = w.nameOf(full)
 		r = full
 	}
-	*fault = FaultOf(r, w.Machine.Where(c))
-	(*fault).Label, (*fault).InStep, (*fault).Call = c.Label, c.Kind == CallStep, c
+	*evalErr = EvalErrorOf(r, w.Machine.Where(c))
+	(*evalErr).Label, (*evalErr).InStep, (*evalErr).Call = c.Label, c.Kind == CallStep, c
 	w.call.end()
 }
 
-// Protect calls f, which calls the spec's code about a state and must not use w. A panic becomes a fault,
+// Protect calls f, which calls the spec's code about a state and must not use w. A panic becomes a spec error,
 // and [Worker.Calling] reports the call while it runs. The index is a label or property, as in [Call].
-func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (fault *Fault) {
-	defer w.recoverFault(&fault)
+func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (evalErr *EvalError) {
+	defer w.recoverEvalError(&evalErr)
 	w.call.begin(kind, index)
 	w.load(state)
 	f()

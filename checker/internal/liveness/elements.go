@@ -56,7 +56,7 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		return err
 	}
 	// The order of the conditions must be the same in each search.
-	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.Move) int {
+	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.InstanceKey) int {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
 	g.splitter, g.declared = s, g.m.Conditions(moves...)
@@ -75,7 +75,7 @@ func (g *Graph) SplitBytes() int64 {
 }
 
 func newSplitter(g *Graph) *splitter {
-	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.Move]machine.Label{}}
+	s := &splitter{g: g, places: make([]place, len(g.classes)), labels: map[machine.InstanceKey]machine.Label{}}
 	for i, c := range g.classes {
 		if c.byPlace {
 			action, arguments := g.m.Locate(c.label)
@@ -117,8 +117,8 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 // splitter gives each element a class, and a label that the machine does not use.
 type splitter struct {
 	g      *Graph
-	places []place                        // by class
-	labels map[machine.Move]machine.Label // all new labels so far
+	places []place                               // by class
+	labels map[machine.InstanceKey]machine.Label // all new labels so far
 }
 
 // newLabel returns the label for an edge of a class from a state. It is that of the class, unless that is byPlace.
@@ -131,13 +131,13 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	element := place.action.ElementBytes(machine.StatePtr(&state[0]), place.arguments)
 	cached := place.slot(element)
 	if cached.label == 0 || cached.element != string(element) {
-		*cached = cacheEntry{string(element), s.labelOf(s.g.m.Move(state, old.label))}
+		*cached = cacheEntry{string(element), s.labelOf(s.g.m.InstanceKey(state, old.label))}
 	}
 	return cached.label
 }
 
 // labelOf returns the label of a move. A new move gets the next free one, and a class of its own.
-func (s *splitter) labelOf(move machine.Move) machine.Label {
+func (s *splitter) labelOf(move machine.InstanceKey) machine.Label {
 	label, known := s.labels[move]
 	if !known {
 		g := s.g

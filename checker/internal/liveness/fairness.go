@@ -23,7 +23,7 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 	words := (len(all)+p.monitor.Promises)/64 + 1
 	s := &conditionSet{all: all, anyFairness: len(all) > 0, words: words, ofClass: make([][]int, len(p.g.classes))}
 	s.weak, s.strong = s.emptySet(), s.emptySet()
-	byLabel, byMove := map[machine.Label][]int{}, map[machine.Move][]int{}
+	byLabel, byKey := map[machine.Label][]int{}, map[machine.InstanceKey][]int{}
 	for i, c := range all {
 		if c.Strength == machine.Weak {
 			setBit(s.weak, i)
@@ -33,12 +33,12 @@ func (p *Property) newConditionSet(all []machine.Condition) *conditionSet {
 		for _, l := range c.Labels {
 			byLabel[l] = append(byLabel[l], i)
 		}
-		for _, move := range c.Moves {
-			byMove[move] = append(byMove[move], i)
+		for _, move := range c.InstanceKeys {
+			byKey[move] = append(byKey[move], i)
 		}
 	}
 	for i, c := range p.g.classes {
-		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byMove[c.move])
+		s.ofClass[i] = slices.Concat(byLabel[c.move.Label], byKey[c.move])
 	}
 	for i := range p.monitor.Promises {
 		setBit(s.weak, len(all)+i)

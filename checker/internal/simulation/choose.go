@@ -27,8 +27,8 @@ func (w *walker) choose() int {
 	for len(w.choices) > 0 {
 		choice := w.pickWeighted()
 		position := w.choices[choice]
-		if within, fault := w.Evaluator.InConstraint(w.Batch.State(position)); within || fault != nil {
-			// If Constraint has failed, the walk goes there too: expanding the state then records the fault.
+		if within, evalErr := w.Evaluator.InConstraint(w.Batch.State(position)); within || evalErr != nil {
+			// If Constraint has failed, the walk goes there too: expanding the state then records the spec error.
 			return position
 		}
 		w.Pruned++

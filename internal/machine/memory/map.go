@@ -9,7 +9,7 @@ import (
 )
 
 // hugeBytes is the size from which huge pages are requested. Random access to a table
-// then causes fewer TLB misses, and filling it causes fewer page faults.
+// then causes fewer TLB misses, and filling it causes fewer page spec errors.
 const hugeBytes = 1 << 22
 
 // spare holds released words for reuse by number of words. In a small search, getting

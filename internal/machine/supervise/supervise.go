@@ -12,11 +12,11 @@ import (
 )
 
 // Run calls search on a new goroutine, waits for it, and returns nil if it returns. If a call of the spec's code takes
-// longer than the timeout or ends its goroutine, Run returns the fault of that call; search may then still be running.
+// longer than the timeout or ends its goroutine, Run returns the spec error of that call; search may then still be running.
 // A timeout of 0 means none. If search panics, Run panics with a Crash.
 //
 // The workers must include all that search uses.
-func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *machine.Fault {
+func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *machine.EvalError {
 	done := make(chan struct{})
 	var panicked any
 	returned := false
@@ -33,7 +33,7 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 	}()
 	call := waitForEndlessCall(workers, timeout, done)
 	if call != nil {
-		return faultOf(m, call, machine.Endless, fmt.Sprintf("more than %v, ", timeout))
+		return evalErrorOf(m, call, machine.Endless, fmt.Sprintf("more than %v, ", timeout))
 	}
 	switch {
 	case panicked != nil:
@@ -44,10 +44,10 @@ func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, s
 	// It has neither returned nor panicked, so the spec has called runtime.Goexit.
 	for _, w := range workers {
 		if c := w.Calling(); c != nil {
-			return faultOf(m, c, machine.Exits, "")
+			return evalErrorOf(m, c, machine.Exits, "")
 		}
 	}
-	return &machine.Fault{Kind: machine.Exits, Where: "a function of the spec"}
+	return &machine.EvalError{Kind: machine.Exits, Where: "a function of the spec"}
 }
 
 // waitForEndlessCall polls the workers, and returns the first call of the spec that takes longer than the timeout. It
@@ -83,9 +83,9 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	}
 }
 
-// faultOf returns the fault for a call that did not return. Its text names the state, after the prefix.
-func faultOf(m *machine.Machine, call *machine.Call, kind machine.FaultKind, prefix string) *machine.Fault {
-	return &machine.Fault{
+// evalErrorOf returns the spec error for a call that did not return. Its text names the state, after the prefix.
+func evalErrorOf(m *machine.Machine, call *machine.Call, kind machine.EvalErrorKind, prefix string) *machine.EvalError {
+	return &machine.EvalError{
 		Kind: kind, Where: where(m, call), What: prefix + "in the state " + fieldsText(m, call.State),
 		Call: call, Label: call.Label, InStep: call.Kind == machine.CallStep,
 	}

@@ -10,37 +10,37 @@ import (
 	"strings"
 )
 
-// FaultKind is a kind of error in a spec's code.
-type FaultKind string
+// EvalErrorKind is a kind of error in a spec's code.
+type EvalErrorKind string
 
-// The kinds of faults.
+// The kinds of spec errors.
 const (
-	Panicked         FaultKind = "panic"
-	AssertionFailed  FaultKind = "assertion"
-	SequenceFull     FaultKind = "Seq or Bag is full"
-	Writes           FaultKind = "writes to the state"
-	Nondeterministic FaultKind = "not deterministic"
-	Asymmetric       FaultKind = "members of a symmetric set are not interchangeable"
-	NamesMember      FaultKind = "depends on a certain member of a symmetric set"
-	NeedsHidden      FaultKind = "depends on what the view hides"
-	NotIdempotent    FaultKind = "not idempotent"
-	Overflow         FaultKind = "close to overflow"
+	Panicked         EvalErrorKind = "panic"
+	AssertionFailed  EvalErrorKind = "assertion"
+	SequenceFull     EvalErrorKind = "Seq or Bag is full"
+	Writes           EvalErrorKind = "writes to the state"
+	Nondeterministic EvalErrorKind = "not deterministic"
+	Asymmetric       EvalErrorKind = "members of a symmetric set are not interchangeable"
+	NamesMember      EvalErrorKind = "depends on a certain member of a symmetric set"
+	NeedsHidden      EvalErrorKind = "depends on what the view hides"
+	NotIdempotent    EvalErrorKind = "not idempotent"
+	Overflow         EvalErrorKind = "close to overflow"
 
 	// Calls that do not return.
-	Endless FaultKind = "does not return"
-	Exits   FaultKind = "ends its goroutine, like runtime.Goexit and t.FailNow"
+	Endless EvalErrorKind = "does not return"
+	Exits   EvalErrorKind = "ends its goroutine, like runtime.Goexit and t.FailNow"
 )
 
 // Full is the panic value of a sequence that would exceed its bound.
 type Full struct {
-	Bound   int          // maximum number of elements
-	Type    reflect.Type // of the Seq or Bag
-	Address uintptr
-	name    string // set by the worker that recovers it
+	Capacity int          // maximum number of elements
+	Type     reflect.Type // of the Seq or Bag
+	Address  uintptr
+	name     string // set by the worker that recovers it
 }
 
 func (f Full) Error() string {
-	return fmt.Sprintf("the bound of %s is %d", cmp.Or(f.name, "a local variable"), f.Bound)
+	return fmt.Sprintf("the bound of %s is %d", cmp.Or(f.name, "a local variable"), f.Capacity)
 }
 
 // nameOf returns the name of the field that is full. For a collection outside the states that w has passed to the spec,
@@ -73,9 +73,9 @@ func (m *Machine) nameOfPart(t reflect.Type, matches func(offset uintptr) bool) 
 	return ""
 }
 
-// Fault is an error in the spec's own code, found while evaluating it.
-type Fault struct {
-	Kind  FaultKind
+// EvalError is an error in the spec's own code, found while evaluating it.
+type EvalError struct {
+	Kind  EvalErrorKind
 	Where string // "action Grant(client=1)", "property Mutex"
 	What  string // text of the panic, with file:line if known
 	Label Label  // the instance that failed, if InStep; a trace then ends with that step
@@ -83,9 +83,9 @@ type Fault struct {
 	InStep bool
 	// Call is the call that failed, without a state; nil if unknown.
 	Call *Call
-	// Set is the symmetric set that causes the fault, or "".
+	// Set is the symmetric set that causes the spec error, or "".
 	Set string
-	// Keys names the fields whose keys may have caused the fault instead of the spec: see package symmetry.
+	// Keys names the fields whose keys may have caused the spec error instead of the spec: see package symmetry.
 	Keys []string
 	// Failure is set if the kind is AssertionFailed.
 	Failure Failure
@@ -95,7 +95,7 @@ type Fault struct {
 const SharedVariables = "a spec's functions run on several goroutines and must only read the local variables of build " +
 	"(check with: go run -race . check)"
 
-func (f *Fault) Error() string {
+func (f *EvalError) Error() string {
 	text := fmt.Sprintf("%s: %s", f.Where, f.Kind)
 	if f.What != "" {
 		text += ": " + f.What
@@ -107,23 +107,23 @@ func (f *Fault) Error() string {
 }
 
 // Returns reports whether the call that has failed can safely be repeated. f may be nil.
-func (f *Fault) Returns() bool { return f == nil || f.Kind != Endless && f.Kind != Exits }
+func (f *EvalError) Returns() bool { return f == nil || f.Kind != Endless && f.Kind != Exits }
 
-// FaultIn returns a fault in the called function.
-func (m *Machine) FaultIn(c *Call, kind FaultKind, what string) *Fault {
-	return &Fault{Kind: kind, Where: m.Where(c), What: what, Call: c}
+// EvalErrorIn returns a spec error in the called function.
+func (m *Machine) EvalErrorIn(c *Call, kind EvalErrorKind, what string) *EvalError {
+	return &EvalError{Kind: kind, Where: m.Where(c), What: what, Call: c}
 }
 
-// FaultOf turns a recovered panic into a fault. The deferred function must call it
+// EvalErrorOf turns a recovered panic into a spec error. The deferred function must call it
 // directly, while the panicking frames are still on the stack.
-func FaultOf(r any, where string) *Fault {
-	// A refinement runs the code of its abstract spec, and passes on a fault there as a panic.
-	if f, ok := r.(*Fault); ok {
-		return &Fault{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
+func EvalErrorOf(r any, where string) *EvalError {
+	// A refinement runs the code of its abstract spec, and passes on a spec error there as a panic.
+	if f, ok := r.(*EvalError); ok {
+		return &EvalError{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
 	}
 	what := strings.TrimPrefix(fmt.Sprint(r), "runtime error: ")
 	what = strings.ReplaceAll(Escape(what), "\n", `\n`) // one line, as errors are
-	f := &Fault{Kind: Panicked, Where: where, What: what}
+	f := &EvalError{Kind: Panicked, Where: where, What: what}
 	if _, ok := r.(Full); ok {
 		f.Kind = SequenceFull
 	}
@@ -146,7 +146,7 @@ var (
 // specFrame returns file:line of the innermost frame outside of runtime, os, this
 // package and package model.
 func specFrame() string {
-	const skipped = 4 // Callers, this function, FaultOf and the deferred function
+	const skipped = 4 // Callers, this function, EvalErrorOf and the deferred function
 	var pcs [64]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(skipped, pcs[:])])
 	for more := true; more; {
