@@ -22,8 +22,8 @@ func (f Failure) String() string {
 	return fmt.Sprintf("%q fails at %s:%d", f.Text, path.Base(f.Location.File), f.Location.Line)
 }
 
-// Asserts reports whether f, which may be nil, is a failed assertion in a step, and so no error of the spec.
-func (f *EvalError) Asserts() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
+// IsAssertion reports whether f, which may be nil, is a failed assertion in a step, and so no error of the spec.
+func (f *EvalError) IsAssertion() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
 
 // FailingStep returns b with one more step, which must fail an assertion. The new state is as the effect has left it
 // at the assertion.

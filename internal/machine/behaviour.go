@@ -64,7 +64,7 @@ func (m *Machine) Replay(b *Behaviour) error {
 		}
 		next, blocked, evalErr := w.Step(b.States[i], l)
 		switch {
-		case evalErr.Asserts() && b.Failure != nil && i == b.Steps()-1:
+		case evalErr.IsAssertion() && b.Failure != nil && i == b.Steps()-1:
 		case evalErr != nil:
 			return fmt.Errorf("step %d: %w", i+1, evalErr)
 		case blocked != nil:

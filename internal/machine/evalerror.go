@@ -106,8 +106,8 @@ func (f *EvalError) Error() string {
 	return text
 }
 
-// Returns reports whether the call that has failed can safely be repeated. f may be nil.
-func (f *EvalError) Returns() bool { return f == nil || f.Kind != Endless && f.Kind != Exits }
+// CanRetry reports whether the call that has failed can safely be repeated. f may be nil.
+func (f *EvalError) CanRetry() bool { return f == nil || f.Kind != Endless && f.Kind != Exits }
 
 // EvalErrorIn returns a spec error in the called function.
 func (m *Machine) EvalErrorIn(c *Call, kind EvalErrorKind, what string) *EvalError {

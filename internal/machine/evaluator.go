@@ -13,9 +13,9 @@ import (
 type Evaluator struct {
 	*Worker
 	properties []int
-	agenda     Agenda // of the properties
-	steps      *Batch // scratch
-	again      *Batch // scratch for Recheck
+	byScope    PropertiesByScope // of the properties
+	steps      *Batch            // scratch
+	again      *Batch            // scratch for Recheck
 }
 
 // NewEvaluator returns an evaluator for the given properties, or for all properties if nil.
@@ -26,7 +26,7 @@ func (m *Machine) NewEvaluator(properties []int) *Evaluator {
 		}
 	}
 	return &Evaluator{
-		Worker: m.NewWorker(), properties: properties, agenda: m.Agenda(properties),
+		Worker: m.NewWorker(), properties: properties, byScope: m.PropertiesByScope(properties),
 		steps: m.NewBatch(16), again: m.NewBatch(16),
 	}
 }
@@ -55,7 +55,7 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *EvalError) {
 		}
 		position, evalErr := e.CheckStep(from, to, properties)
 		return position >= 0, evalErr
-	case InSteps:
+	case InEffects:
 		return false, nil
 	default:
 		return e.deadlock(to)
@@ -82,7 +82,7 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 	return reached, nil
 }
 
-// AppendDeadlocks appends the properties, which must have the scope OnEnds, to reached unless the state is terminal.
+// AppendDeadlocks appends the properties, which must have the scope OnSinks, to reached unless the state is terminal.
 // The state must have no step to a different one.
 func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *EvalError) {
 	terminal, evalErr := e.Terminal(state)
@@ -134,7 +134,7 @@ func (e *Evaluator) EvalError(state []byte) *EvalError {
 		return evalErr
 	}
 	for i := range steps.Len() {
-		if _, evalErr := e.AppendReached(state, steps.State(i), e.agenda[OnSteps], nil); evalErr != nil {
+		if _, evalErr := e.AppendReached(state, steps.State(i), e.byScope[OnSteps], nil); evalErr != nil {
 			return evalErr
 		}
 	}
@@ -201,11 +201,11 @@ func (m *Machine) Safety(properties []int) []int {
 	return slices.DeleteFunc(m.Requested(properties), func(p int) bool { return m.Properties[p].Kind.Temporal() })
 }
 
-// Agenda is a list of properties for each Scope.
-type Agenda [OnBehaviours + 1][]int
+// PropertiesByScope is a list of properties for each Scope.
+type PropertiesByScope [OnBehaviours + 1][]int
 
-// Agenda groups properties by their scope.
-func (m *Machine) Agenda(properties []int) (a Agenda) {
+// PropertiesByScope groups properties by their scope.
+func (m *Machine) PropertiesByScope(properties []int) (a PropertiesByScope) {
 	for _, p := range properties {
 		s := m.Properties[p].Kind.Scope()
 		a[s] = append(a[s], p)
@@ -214,14 +214,14 @@ func (m *Machine) Agenda(properties []int) (a Agenda) {
 }
 
 // Remove removes the properties for which decided returns true.
-func (a *Agenda) Remove(decided func(property int) bool) {
+func (a *PropertiesByScope) Remove(decided func(property int) bool) {
 	for s := range a {
 		a[s] = slices.DeleteFunc(a[s], decided)
 	}
 }
 
-// Open reports whether the agenda has a property for which the search must go on: see Property.Default.
-func (a *Agenda) Open(m *Machine, foundViolation bool) bool {
+// Open reports whether the byScope has a property for which the search must go on: see Property.Default.
+func (a *PropertiesByScope) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
 		for _, p := range properties {
 			if !foundViolation || !m.Properties[p].Default {

@@ -27,7 +27,7 @@ func (m *Machine) Follow(from []byte, steps []string) (*Behaviour, *StepError) {
 		}
 		next, blocked, evalErr := w.Step(b.Last(), l)
 		switch {
-		case evalErr.Asserts() && i == len(steps)-1:
+		case evalErr.IsAssertion() && i == len(steps)-1:
 			return m.FailingStep(b, l), nil
 		case evalErr != nil:
 			return b, &StepError{Step: i + 1, Name: name, Why: evalErr.Error()}

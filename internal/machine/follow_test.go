@@ -61,8 +61,8 @@ func steps(text string) (all []string) {
 	return all
 }
 
-// TestMisfit takes steps on changed machines.
-func TestMisfit(t *testing.T) {
+// TestAdapterError takes steps on changed machines.
+func TestAdapterError(t *testing.T) {
 	plain := func(*model.Spec[jar]) {}
 	for _, c := range []struct {
 		name, take string

@@ -25,8 +25,8 @@ type Scope uint8
 const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
-	OnEnds                    // in the states without such a step
-	InSteps                   // by the steps themselves, which end with an [EvalError]
+	OnSinks                   // in the states without such a step
+	InEffects                 // by the steps themselves, which end with an [EvalError]
 	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 
@@ -36,9 +36,9 @@ func (k Kind) Scope() Scope {
 	case StepInvariant:
 		return OnSteps
 	case NoDeadlock:
-		return OnEnds
+		return OnSinks
 	case Assertion:
-		return InSteps
+		return InEffects
 	case LeadsTo, Eventually, EventuallyAlways, AlwaysEventually, Formula, AlwaysPossible:
 		return OnBehaviours
 	}

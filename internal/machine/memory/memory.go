@@ -85,13 +85,13 @@ func Bytes(w []uint64) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(w))), len(w)*WordBytes)
 }
 
-// Halves returns the words as 32-bit numbers, without copying.
-func Halves(w []uint64) []uint32 {
+// Uint32s returns the words as 32-bit numbers, without copying.
+func Uint32s(w []uint64) []uint32 {
 	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(w))), len(w)*2)
 }
 
-// Wholes is the inverse of Halves.
-func Wholes(h []uint32) []uint64 {
+// Uint64s is the inverse of Halves.
+func Uint64s(h []uint32) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(h))), len(h)/2)
 }
 

@@ -121,9 +121,9 @@ func fieldsText(m *machine.Machine, state []byte) string {
 	return strings.Join(parts, ", ")
 }
 
-// Prolong returns a context that ends the given time after ctx, with the same cause.
+// WithGrace returns a context that ends the given time after ctx, with the same cause.
 // The caller calls release when it no longer needs it.
-func Prolong(ctx context.Context, by time.Duration) (_ context.Context, release func() bool) {
+func WithGrace(ctx context.Context, by time.Duration) (_ context.Context, release func() bool) {
 	late, cancel := context.WithCancelCause(context.Background())
 	return late, context.AfterFunc(ctx, func() { time.AfterFunc(by, func() { cancel(context.Cause(ctx)) }) })
 }

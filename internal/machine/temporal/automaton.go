@@ -6,14 +6,14 @@ import "reflect"
 // reaches, and is not safe for concurrent use.
 //
 // It follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of LTL", 2012. A state is what
-// remains to be satisfied for a violation: a combination of duties by "and" and "or". Whether a loop is accepted depends
+// remains to be satisfied for a violation: a combination of obligations by "and" and "or". Whether a loop is accepted depends
 // only on that, and on the set of values in the loop: see [Loop]. So []<>g and <>[]g need no states. Reading the same
 // values twice is the same as reading them once, since formulas have no next operator.
 type Automaton struct {
 	m       *Monitor
 	states  []decision
 	stateOf map[decision]State
-	alone   []State // by the id of a duty: the state in which only that remains
+	alone   []State // by the id of an obligation: the state in which only that remains
 	cache   []cached
 	misses  int // since the cache has grown
 }
@@ -22,23 +22,23 @@ type Automaton struct {
 type State uint32
 
 const (
-	// Safe is the state in which no violation is possible any more.
-	Safe State = iota
-	// Lost is the state in which the formula is violated whatever follows.
-	Lost
+	// GoodPrefix is the state in which no violation is possible any more.
+	GoodPrefix State = iota
+	// BadPrefix is the state in which the formula is violated whatever follows.
+	BadPrefix
 )
 
-// decision is the state "without, or duty and with". It is a node of a reduced ordered binary decision diagram (Bryant,
+// decision is the state "without, or obligation and with". It is a node of a reduced ordered binary decision diagram (Bryant,
 // 1986), so equivalent combinations are the same state. Invariants: without implies with, and both decide only on
-// duties of lower rank.
+// obligations of lower rank.
 type decision struct {
-	duty          *term
+	obligation    *term
 	without, with State
-	predicates    Values // those that occur in its duties
-	duties        Duties // its duties, and those that occur in them
+	predicates    Values      // those that occur in its obligations
+	obligations   Obligations // its obligations, and those that occur in them
 }
 
-// rank orders the duties of a case. A diagram is small if duties that depend on each other are close together, such as
+// rank orders the obligations of a case. A diagram is small if obligations that depend on each other are close together, such as
 // an assumption and a goal about the same process. Loops over the processes put those at about the same depth. The member
 // that they join last comes on top, where adding it is cheapest.
 func (t *term) rank() int64 { return int64(t.id) - int64(t.depth)<<32 }
@@ -57,8 +57,8 @@ const leastCache, mostCache = 1 << 4, 1 << 18
 // NewAutomaton returns an automaton for the violations of m, which reads behaviours from their initial state.
 func (m *Monitor) NewAutomaton() *Automaton {
 	return &Automaton{
-		m: m, states: []decision{Safe: {}, Lost: {}}, stateOf: map[decision]State{},
-		alone: make([]State, m.duties), cache: make([]cached, leastCache),
+		m: m, states: []decision{GoodPrefix: {}, BadPrefix: {}}, stateOf: map[decision]State{},
+		alone: make([]State, m.obligations), cache: make([]cached, leastCache),
 	}
 }
 
@@ -78,7 +78,7 @@ func (a *Automaton) Begin(v Values) (all []State) {
 
 // Next returns the state that follows s if the next state of the behaviour has the values v.
 func (a *Automaton) Next(s State, v Values) State {
-	if s == Safe || s == Lost {
+	if s == GoodPrefix || s == BadPrefix {
 		return s
 	}
 	d := a.states[s]
@@ -86,29 +86,29 @@ func (a *Automaton) Next(s State, v Values) State {
 	if a.recall(&key) {
 		return key.result
 	}
-	with := a.combine(and, a.after(d.duty, v), a.Next(d.with, v))
+	with := a.combine(and, a.after(d.obligation, v), a.Next(d.with, v))
 	return a.remember(key, a.combine(or, a.Next(d.without, v), with))
 }
 
 // Or returns the state in which the violations of s and those of t remain. Both must be states of one case.
 func (a *Automaton) Or(s, t State) State { return a.combine(or, s, t) }
 
-// Suffice reports whether the formula is violated if the rest of the behaviour satisfies the given duties.
-func (a *Automaton) Suffice(s State, satisfied Duties) bool {
-	for s != Safe && s != Lost {
+// Suffice reports whether the formula is violated if the rest of the behaviour satisfies the given obligations.
+func (a *Automaton) Suffice(s State, satisfied Obligations) bool {
+	for s != GoodPrefix && s != BadPrefix {
 		d := &a.states[s]
 		s = d.without
-		if satisfied&d.duty.bit != 0 {
+		if satisfied&d.obligation.bit != 0 {
 			s = d.with
 		}
 	}
-	return s == Lost
+	return s == BadPrefix
 }
 
-// Before goes back by a step. It returns the duties that are satisfied from a state with the values v on, if the given
+// Before goes back by a step. It returns the obligations that are satisfied from a state with the values v on, if the given
 // ones are satisfied after it. s only selects the case, and must be neither Safe nor Lost.
-func (a *Automaton) Before(s State, v Values, later Duties) (satisfied Duties) {
-	for _, d := range a.dutiesOfCase(s) {
+func (a *Automaton) Before(s State, v Values, later Obligations) (satisfied Obligations) {
+	for _, d := range a.obligationsOfCase(s) {
 		if a.Suffice(a.after(d, v), later) {
 			satisfied |= d.bit
 		}
@@ -116,9 +116,9 @@ func (a *Automaton) Before(s State, v Values, later Duties) (satisfied Duties) {
 	return satisfied
 }
 
-// dutiesOfCase returns all duties in the case of s, by number, or nil for Safe and Lost.
-func (a *Automaton) dutiesOfCase(s State) []*term {
-	if d := a.states[s].duty; d != nil {
+// obligationsOfCase returns all obligations in the case of s, by number, or nil for Safe and Lost.
+func (a *Automaton) obligationsOfCase(s State) []*term {
+	if d := a.states[s].obligation; d != nil {
 		return *d.siblings
 	}
 	return nil
@@ -127,16 +127,16 @@ func (a *Automaton) dutiesOfCase(s State) []*term {
 // after returns what remains of t after a state with the values v.
 func (a *Automaton) after(t *term, v Values) State {
 	switch {
-	case t.duties == 0 && t.holds(v, 0):
-		return Lost
-	case t.duties == 0:
-		return Safe
+	case t.obligations == 0 && t.holds(v, 0):
+		return BadPrefix
+	case t.obligations == 0:
+		return GoodPrefix
 	case t.op == and, t.op == or:
 		return a.combine(t.op, a.after(t.parts[0], v), a.after(t.parts[1], v))
 	}
 	later := &a.alone[t.id]
-	if *later == Safe {
-		*later = a.decide(t, Safe, Lost)
+	if *later == GoodPrefix {
+		*later = a.decide(t, GoodPrefix, BadPrefix)
 	}
 	switch {
 	case t.double: // no finite number of states matters
@@ -151,9 +151,9 @@ func (a *Automaton) after(t *term, v Values) State {
 func (a *Automaton) combine(op operator, s, t State) State {
 	s, t = min(s, t), max(s, t)
 	switch {
-	case s == t, s == Safe && op == or, s == Lost && op == and:
+	case s == t, s == GoodPrefix && op == or, s == BadPrefix && op == and:
 		return t
-	case s == Safe, s == Lost:
+	case s == GoodPrefix, s == BadPrefix:
 		return s
 	}
 	key := cached{op: op, s: s, other: uint64(t)}
@@ -162,21 +162,21 @@ func (a *Automaton) combine(op operator, s, t State) State {
 	}
 	x, y := a.states[s], a.states[t]
 	switch {
-	case x.duty.rank() < y.duty.rank():
-		x = decision{duty: y.duty, without: s, with: s}
-	case x.duty.rank() > y.duty.rank():
+	case x.obligation.rank() < y.obligation.rank():
+		x = decision{obligation: y.obligation, without: s, with: s}
+	case x.obligation.rank() > y.obligation.rank():
 		y = decision{without: t, with: t}
 	}
-	return a.remember(key, a.decide(x.duty, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))
+	return a.remember(key, a.decide(x.obligation, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))
 }
 
 // decide returns the state for a decision.
-func (a *Automaton) decide(duty *term, without, with State) State {
+func (a *Automaton) decide(obligation *term, without, with State) State {
 	if without == with {
 		return with
 	}
 	x, y := &a.states[without], &a.states[with]
-	d := decision{duty, without, with, duty.predicates | x.predicates | y.predicates, duty.duties | x.duties | y.duties}
+	d := decision{obligation, without, with, obligation.predicates | x.predicates | y.predicates, obligation.obligations | x.obligations | y.obligations}
 	s, known := a.stateOf[d]
 	if !known {
 		s = State(len(a.states))

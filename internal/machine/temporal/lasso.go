@@ -33,7 +33,7 @@ func (m *Monitor) Refuted(states []Values) int {
 		for c := range cases {
 			cases[c] = a.Next(cases[c], v)
 		}
-		if slices.Contains(cases, Lost) {
+		if slices.Contains(cases, BadPrefix) {
 			return i + 1
 		}
 	}

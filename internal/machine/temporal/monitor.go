@@ -14,11 +14,11 @@ type Values uint64
 // Has reports whether the predicate with the given index is true.
 func (v Values) Has(predicate int) bool { return v>>predicate&1 != 0 }
 
-// Duties is a set of duties, with a bit for each. A duty is a part of the form []g, <>g, []<>g or <>[]g in the negation
+// Obligations is a set of obligations, with a bit for each. An obligation is a part of the form []g, <>g, []<>g or <>[]g in the negation
 // of a formula: something that the rest of a behaviour may have to satisfy for a violation.
-type Duties uint64
+type Obligations uint64
 
-// limit is the maximum number of predicates in a formula, and that of its duties.
+// limit is the maximum number of predicates in a formula, and that of its obligations.
 const limit = 64
 
 // Monitor recognizes the behaviours that violate a formula. It is safe for concurrent use.
@@ -29,7 +29,7 @@ type Monitor struct {
 	// first state, on all its states, and on infinitely many. Then Begins, Continues and Broken recognize it.
 	// Other monitors need an [Automaton].
 	Simple bool
-	// Promises is an upper bound for the numbers of promises. A promise is a duty <>g or []<>g that a loop keeps by
+	// Promises is an upper bound for the numbers of promises. A promise is an obligation <>g or []<>g that a loop keeps by
 	// visiting a state with g.
 	Promises int
 
@@ -37,26 +37,26 @@ type Monitor struct {
 	predicateIndex map[*func(s memory.StatePtr) bool]int
 	first          *term   // violation, compiled
 	cases          []*term // the formula is violated if one of these is true in the initial state
-	duties         int     // in first and all cases
+	obligations    int     // in first and all cases
 }
 
 // term is a compiled formula.
 type term struct {
-	op         operator // for a duty, the inner operator if it has two
-	parts      []*term
-	predicates Values // those that occur in it
-	duties     Duties // those that occur in it, including itself
-	depth      int    // the greatest of its predicates
+	op          operator // for an obligation, the inner operator if it has two
+	parts       []*term
+	predicates  Values      // those that occur in it
+	obligations Obligations // those that occur in it, including itself
+	depth       int         // the greatest of its predicates
 
-	// The other fields are for duties. Each case numbers its duties separately, inner ones first.
-	bit      Duties
-	id       int      // like the number of bit, but unique among all cases
-	double   bool     // it is []<>g or <>[]g
-	outer    Duties   // the duties in which it occurs
-	siblings *[]*term // the duties of its case, by number
+	// The other fields are for obligations. Each case numbers its obligations separately, inner ones first.
+	bit      Obligations
+	id       int         // like the number of bit, but unique among all cases
+	double   bool        // it is []<>g or <>[]g
+	outer    Obligations // the obligations in which it occurs
+	siblings *[]*term    // the obligations of its case, by number
 }
 
-// NewMonitor returns a monitor for f. It returns an error if f has more than 64 predicates or duties.
+// NewMonitor returns a monitor for f. It returns an error if f has more than 64 predicates or obligations.
 func NewMonitor(f *Formula) (*Monitor, error) {
 	m := &Monitor{violation: f.Not(), predicateIndex: map[*func(memory.StatePtr) bool]int{}}
 	whole := m.violation
@@ -68,28 +68,28 @@ func NewMonitor(f *Formula) (*Monitor, error) {
 	default:
 		m.Initially = true
 	}
-	var duties []*term
-	m.compile(whole, &duties)
+	var obligations []*term
+	m.compile(whole, &obligations)
 	const advice = "make each part of a conjunction a property, or join conditions on one state in one Now"
 	if n := len(m.Predicates); n > limit {
 		return nil, fmt.Errorf("the formula has %d results of Now, more than %d; %s", n, limit, advice)
 	}
-	if n := len(duties); n > limit {
+	if n := len(obligations); n > limit {
 		return nil, fmt.Errorf("the formula has %d temporal operators, more than %d; %s", n, limit, advice)
 	}
 	m.first = m.compile(m.violation, new([]*term))
-	m.Simple = m.first.duties != 0 && m.first.simple()
-	m.Promises = bits.Len64(uint64(m.first.duties))
+	m.Simple = m.first.obligations != 0 && m.first.simple()
+	m.Promises = bits.Len64(uint64(m.first.obligations))
 	for _, c := range whole.cases() {
 		t := m.compile(c, new([]*term))
 		m.cases = append(m.cases, t)
-		m.Promises = max(m.Promises, bits.Len64(uint64(t.duties)))
+		m.Promises = max(m.Promises, bits.Len64(uint64(t.obligations)))
 	}
 	return m, nil
 }
 
-// compile returns the term for f. It appends the duties of f to *duties, and new predicates to m.Predicates.
-func (m *Monitor) compile(f *Formula, duties *[]*term) *term {
+// compile returns the term for f. It appends the obligations of f to *obligations, and new predicates to m.Predicates.
+func (m *Monitor) compile(f *Formula, obligations *[]*term) *term {
 	if f.predicate != nil {
 		i, known := m.predicateIndex[f.predicate]
 		if !known {
@@ -99,27 +99,27 @@ func (m *Monitor) compile(f *Formula, duties *[]*term) *term {
 		}
 		return &term{op: f.op, predicates: 1 << i, depth: f.depth}
 	}
-	isDuty := f.op == always || f.op == eventually
-	double := isDuty && f.parts[0].op == dual[f.op]
+	isObligation := f.op == always || f.op == eventually
+	double := isObligation && f.parts[0].op == dual[f.op]
 	if double {
 		f = f.parts[0]
 	}
-	t, firstInner := &term{op: f.op, double: double}, len(*duties)
+	t, firstInner := &term{op: f.op, double: double}, len(*obligations)
 	for _, part := range f.parts {
-		p := m.compile(part, duties)
+		p := m.compile(part, obligations)
 		t.parts = append(t.parts, p)
 		t.predicates |= p.predicates
-		t.duties |= p.duties
+		t.obligations |= p.obligations
 		t.depth = max(t.depth, p.depth)
 	}
-	if isDuty {
-		t.bit, t.id, t.siblings = 1<<len(*duties), m.duties, duties
-		t.duties |= t.bit
-		for _, inner := range (*duties)[firstInner:] {
+	if isObligation {
+		t.bit, t.id, t.siblings = 1<<len(*obligations), m.obligations, obligations
+		t.obligations |= t.bit
+		for _, inner := range (*obligations)[firstInner:] {
 			inner.outer |= t.bit
 		}
-		*duties = append(*duties, t)
-		m.duties++
+		*obligations = append(*obligations, t)
+		m.obligations++
 	}
 	return t
 }
@@ -146,7 +146,7 @@ func (f *Formula) cases() []*Formula {
 // casesOfConjunction is like cases. The numbers of cases multiply, so it splits the conjuncts only where that pays: those
 // that need states and have more than two cases, and only if there are at most two, such as an assumption and a goal.
 func casesOfConjunction(conjuncts []*Formula) []*Formula {
-	// A disjunction that ignores the prefix adds no states, but guesses. Beside a duty such as [](p => <>q), n
+	// A disjunction that ignores the prefix adds no states, but guesses. Beside an obligation such as [](p => <>q), n
 	// conjunctions such as []<>p /\ <>[]~q would take 2^n of them.
 	remembers := slices.ContainsFunc(conjuncts, func(f *Formula) bool { return f.temporal() && !f.ignoresPrefix() })
 	isWide := func(f *Formula) bool {
@@ -188,19 +188,19 @@ func (f *Formula) conjuncts() []*Formula {
 	return append(f.parts[0].conjuncts(), f.parts[1].conjuncts()...)
 }
 
-// simple reports whether t is a conjunction of terms g, []g and []<>g, in which g has no duty.
+// simple reports whether t is a conjunction of terms g, []g and []<>g, in which g has no obligation.
 func (t *term) simple() bool {
 	switch {
 	case t.op == and:
 		return t.parts[0].simple() && t.parts[1].simple()
 	case t.op == always && !t.double, t.op == eventually && t.double:
-		return t.duties == t.bit
+		return t.obligations == t.bit
 	}
-	return t.duties == 0
+	return t.obligations == 0
 }
 
-// holds evaluates t in a state with the values v, from which exactly the given duties are satisfied.
-func (t *term) holds(v Values, satisfied Duties) bool {
+// holds evaluates t in a state with the values v, from which exactly the given obligations are satisfied.
+func (t *term) holds(v Values, satisfied Obligations) bool {
 	switch t.op {
 	case now:
 		return v&t.predicates != 0
@@ -236,10 +236,10 @@ func (t *term) mayHold(v Values) bool {
 func (m *Monitor) Continues(v Values) bool { return m.first.failing(always, v) == 0 }
 
 // Broken returns the promises of a simple monitor that a state with the given values does not keep.
-func (m *Monitor) Broken(v Values) Duties { return m.first.failing(eventually, v) }
+func (m *Monitor) Broken(v Values) Obligations { return m.first.failing(eventually, v) }
 
-// failing returns the duties of a simple term that have the operator op, and whose operand is false for v.
-func (t *term) failing(op operator, v Values) Duties {
+// failing returns the obligations of a simple term that have the operator op, and whose operand is false for v.
+func (t *term) failing(op operator, v Values) Obligations {
 	switch {
 	case t.op == and:
 		return t.parts[0].failing(op, v) | t.parts[1].failing(op, v)
@@ -265,7 +265,7 @@ func (t *term) premisesHold(v Values) bool {
 	switch t.op {
 	case and:
 		for _, part := range t.parts {
-			if isPremise := part.duties == 0 && t.duties != 0; isPremise && !part.holds(v, 0) {
+			if isPremise := part.obligations == 0 && t.obligations != 0; isPremise && !part.holds(v, 0) {
 				return false
 			}
 		}

@@ -48,7 +48,7 @@ func loops(m *Monitor, b Lasso) (all []Loop) {
 
 // acceptsSimply runs a simple monitor along the lasso.
 func acceptsSimply(m *Monitor, b Lasso) bool {
-	neverKept := ^Duties(0)
+	neverKept := ^Obligations(0)
 	for _, v := range b.States[b.Loop:] {
 		neverKept &= m.Broken(v)
 	}
@@ -88,7 +88,7 @@ func checkParts(t *testing.T, seed uint64, l Loop) {
 		}
 		some = some || part.Accepted()
 		if l.Accepted() {
-			needed, neverKept := l.Needed(), ^Duties(0)
+			needed, neverKept := l.Needed(), ^Obligations(0)
 			for _, v := range part.values {
 				neverKept &= l.a.Broken(l.state, needed, v)
 			}
