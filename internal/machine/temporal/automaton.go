@@ -2,13 +2,15 @@ package temporal
 
 import "reflect"
 
-// Automaton is a deterministic automaton for each case of a monitor. It creates only the states that its caller
-// reaches, and is not safe for concurrent use.
+// Automaton is a deterministic automaton that tracks the violations of a formula, separately for each case. It creates
+// its states lazily, and is not safe for concurrent use.
 //
-// It follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of LTL", 2012. A state is what
-// remains to be satisfied for a violation: a combination of obligations by "and" and "or". Whether a loop is accepted depends
-// only on that, and on the set of values in the loop: see [Loop]. So []<>g and <>[]g need no states. Reading the same
-// values twice is the same as reading them once, since formulas have no next operator.
+// A state of the automaton is what the rest of the behaviour must still satisfy to violate the formula: obligations
+// combined with "and" and "or". Whether a loop is accepted depends only on that state and on the set of values in the
+// loop (see [Loop]). So []<>g and <>[]g add no states. Formulas have no next operator, so reading the same values twice
+// in a row is the same as reading them once.
+//
+// The construction follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of LTL", 2012.
 type Automaton struct {
 	m       *Monitor
 	states  []decision
@@ -28,22 +30,28 @@ const (
 	BadPrefix
 )
 
-// decision is the state "without, or obligation and with". It is a node of a reduced ordered binary decision diagram (Bryant,
-// 1986), so equivalent combinations are the same state. Invariants: without implies with, and both decide only on
-// obligations of lower rank.
+// decision represents an automaton state as a node of a reduced ordered binary decision diagram (Bryant, 1986), so that
+// equivalent combinations of obligations are the same state. The node stands for the formula
+//
+//	without \/ (obligation /\ with)
+//
+// Invariants: without implies with, and both contain only decisions on obligations of lower rank.
 type decision struct {
 	obligation    *term
 	without, with State
-	predicates    Values      // those that occur in its obligations
-	obligations   Obligations // its obligations, and those that occur in them
+	predicates    Values      // the predicates that occur in its obligations
+	obligations   Obligations // its obligations, including nested ones
 }
 
-// rank orders the obligations of a case. A diagram is small if obligations that depend on each other are close together, such as
-// an assumption and a goal about the same process. Loops over the processes put those at about the same depth. The member
-// that they join last comes on top, where adding it is cheapest.
+// rank returns the position of an obligation in the variable order of the decision diagram.
+//
+// A diagram is small if related obligations are close together, such as an assumption and a goal about the same
+// process. Specs build such formulas in loops over the processes, which put both obligations at about the same depth.
+// So obligations are ordered by depth. The process that a loop adds last comes at the top of the diagram, where adding
+// it is cheapest.
 func (t *term) rank() int64 { return int64(t.id) - int64(t.depth)<<32 }
 
-// cached is the result of combine, or with the operator now that of Next.
+// cached is an entry in the operation cache. It holds a result of combine or, if op is now, a result of Next.
 type cached struct {
 	op     operator
 	s      State
@@ -68,7 +76,7 @@ func (a *Automaton) Bytes() int64 {
 	return int64(len(a.states))*copies*int64(reflect.TypeFor[decision]().Size()) + int64(len(a.cache))*int64(reflect.TypeFor[cached]().Size())
 }
 
-// Begin returns the state of each case after an initial state with the values v.
+// Begin returns, for each case, the automaton state after reading an initial state with the values v.
 func (a *Automaton) Begin(v Values) (all []State) {
 	for _, c := range a.m.cases {
 		all = append(all, a.after(c, v))
@@ -90,10 +98,12 @@ func (a *Automaton) Next(s State, v Values) State {
 	return a.remember(key, a.combine(or, a.Next(d.without, v), with))
 }
 
-// Or returns the state in which the violations of s and those of t remain. Both must be states of one case.
+// Or returns the disjunction of s and t: a behaviour completes a violation from the result if it does so from s or from
+// t. Both must be states of the same case.
 func (a *Automaton) Or(s, t State) State { return a.combine(or, s, t) }
 
-// Suffice reports whether the formula is violated if the rest of the behaviour satisfies the given obligations.
+// Suffice reports whether the formula is violated if the automaton is in state s and the rest of the behaviour
+// satisfies the given obligations.
 func (a *Automaton) Suffice(s State, satisfied Obligations) bool {
 	for s != GoodPrefix && s != BadPrefix {
 		d := &a.states[s]
@@ -105,8 +115,9 @@ func (a *Automaton) Suffice(s State, satisfied Obligations) bool {
 	return s == BadPrefix
 }
 
-// Before goes back by a step. It returns the obligations that are satisfied from a state with the values v on, if the given
-// ones are satisfied after it. s only selects the case, and must be neither Safe nor Lost.
+// Before evaluates obligations backwards by one step. Given the values v of a state, and the obligations later that
+// hold from its successor on, it returns the obligations that hold from the state itself on. s only selects the case,
+// and must be neither GoodPrefix nor BadPrefix.
 func (a *Automaton) Before(s State, v Values, later Obligations) (satisfied Obligations) {
 	for _, d := range a.obligationsOfCase(s) {
 		if a.Suffice(a.after(d, v), later) {
@@ -116,7 +127,8 @@ func (a *Automaton) Before(s State, v Values, later Obligations) (satisfied Obli
 	return satisfied
 }
 
-// obligationsOfCase returns all obligations in the case of s, by number, or nil for Safe and Lost.
+// obligationsOfCase returns all obligations of the case that s belongs to, indexed by number. It returns nil for
+// GoodPrefix and BadPrefix.
 func (a *Automaton) obligationsOfCase(s State) []*term {
 	if d := a.states[s].obligation; d != nil {
 		return *d.siblings
@@ -124,7 +136,7 @@ func (a *Automaton) obligationsOfCase(s State) []*term {
 	return nil
 }
 
-// after returns what remains of t after a state with the values v.
+// after returns what the rest of a behaviour must satisfy for t to hold, if its first state has the values v.
 func (a *Automaton) after(t *term, v Values) State {
 	switch {
 	case t.obligations == 0 && t.holds(v, 0):
@@ -170,7 +182,7 @@ func (a *Automaton) combine(op operator, s, t State) State {
 	return a.remember(key, a.decide(x.obligation, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))
 }
 
-// decide returns the state for a decision.
+// decide returns the state for the [decision] with the given fields, and creates it if it is new.
 func (a *Automaton) decide(obligation *term, without, with State) State {
 	if without == with {
 		return with
@@ -192,7 +204,7 @@ func (a *Automaton) slot(key *cached) *cached {
 	return &a.cache[h>>40&uint64(len(a.cache)-1)]
 }
 
-// recall sets key.result if it is in the cache.
+// recall looks key up in the cache. If it is there, recall sets key.result and returns true.
 func (a *Automaton) recall(key *cached) bool {
 	c := a.slot(key)
 	key.result = c.result

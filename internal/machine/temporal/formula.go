@@ -1,9 +1,43 @@
-// Package temporal finds the behaviours that violate a temporal formula.
+// Package temporal recognizes the behaviours that violate a temporal formula. It knows nothing about state graphs or
+// fairness; package liveness adds those.
 //
-// A formula is true or false of an infinite behaviour. It consists of predicates of single states and
-// the operators of TLA+. A [Monitor] reads the states of a behaviour one after the other and recognizes
-// whether the behaviour violates the formula. Most monitors are simple, and need no memory. The others are split into
-// cases, the disjuncts of a violation, and follow them with an [Automaton].
+// A [Formula] is built from state predicates with the operators of TLA+, and is true or false of an infinite behaviour.
+// A [Monitor] works on the negation of the formula, so it looks for behaviours that satisfy the negation. All it sees
+// of a state is its [Values]: which predicates are true there.
+//
+// # Example
+//
+// Take the formula <>p => <>q. Its negation is <>p /\ []~q. An [Automaton] reads a behaviour state by state. Its own
+// state is what the rest of the behaviour must still satisfy for a violation:
+//
+//	values read    what remains
+//	~p, ~q         <>p /\ []~q
+//	 p, ~q         []~q          p has occurred
+//	~p, ~q         []~q
+//	~p,  q         FALSE         q has occurred, so no violation is possible
+//
+// A counterexample ends by repeating a [Loop] forever. Suppose that the behaviour above enters a loop after its third
+// state, when []~q remains. The loop satisfies []~q if q is false in all of its states. In that case the behaviour
+// violates the formula.
+//
+// # Terms
+//
+//   - An obligation is a subformula of the negation that has the form []g, <>g, []<>g or <>[]g. The example has two:
+//     <>p and []~q.
+//   - A promise is an obligation <>g or []<>g. A loop keeps the promise if g is true in at least one of its states.
+//   - A loop is accepted if it satisfies what remains, so that the behaviour violates the formula.
+//   - A case is a disjunct of the negation. Each case is tracked separately. The example has one case, and the negation
+//     of <>p /\ <>q has two: []~p and []~q.
+//   - A good prefix is a finite behaviour after which FALSE remains: no continuation is a violation. After a bad
+//     prefix, TRUE remains: every continuation is a violation.
+//   - A guess is an assumption about which obligations a loop satisfies. It splits the search for an accepted loop in
+//     two: see [Loop.Narrow].
+//
+// # Simple monitors
+//
+// Most formulas need no automaton. For example, p ~> q is violated if p /\ []~q holds from some state on. A violation
+// begins in a state with p /\ ~q, and continues through states with ~q. Each of these tests looks at a single state, so
+// there is nothing to remember. Such a monitor is called simple.
 package temporal
 
 import "mc/internal/machine/memory"
@@ -13,7 +47,7 @@ type Formula struct {
 	op        operator
 	predicate *func(s memory.StatePtr) bool // the predicate of now and notNow
 	parts     []*Formula
-	depth     int // of a predicate in the negation that a monitor makes for itself: the number of operators around it
+	depth     int // for a predicate in a monitor's private copy of the negation: the number of operators around it
 }
 
 type operator uint8
@@ -55,7 +89,7 @@ func (f *Formula) Always() *Formula { return &Formula{op: always, parts: []*Form
 // Eventually returns the formula that f is true from some state on. It is TLA+'s <>f.
 func (f *Formula) Eventually() *Formula { return &Formula{op: eventually, parts: []*Formula{f}} }
 
-// setDepth sets the depths of the predicates in f, which must share no part.
+// setDepth sets the depths of the predicates in f. f must be a tree: no subformula may be shared.
 func (f *Formula) setDepth(depth int) {
 	f.depth = depth
 	for _, part := range f.parts {
@@ -73,8 +107,8 @@ func (f *Formula) temporal() bool {
 	return f.op == always || f.op == eventually
 }
 
-// ignoresPrefix reports whether the truth of f stays the same if any finite prefix of the behaviour is cut off.
-// That is so for []<>g and <>[]g, and for formulas that are built from these.
+// ignoresPrefix reports whether removing a finite prefix from a behaviour never changes the truth of f. This is true of
+// []<>g and <>[]g, and of formulas that are built from them.
 func (f *Formula) ignoresPrefix() bool {
 	switch f.op {
 	case now, notNow:

@@ -24,8 +24,8 @@ func (m *Monitor) Violation(b Lasso) int {
 	return -1
 }
 
-// Refuted returns the number of states after which the formula is violated whatever follows, or -1 if that
-// is never known.
+// Refuted returns the length of the shortest bad prefix of states: the number of states after which the formula is
+// violated whatever follows. It returns -1 if there is no such prefix.
 func (m *Monitor) Refuted(states []Values) int {
 	a := m.NewAutomaton()
 	cases := a.Begin(states[0])

@@ -6,20 +6,23 @@ import (
 	"slices"
 )
 
-// Loop is the end of a behaviour, which repeats a set of values forever. From there on, each obligation is either satisfied
-// from all states or from none: []g and <>[]g if g is true for all of the values, <>g and []<>g if it is for one.
+// Loop is the part of a behaviour that repeats forever, represented by the set of values in it. Inside a loop, an
+// obligation holds either from every state or from none. []g and <>[]g hold if g is true in all states of the loop. <>g
+// and []<>g hold if g is true in at least one.
 //
-// So a loop that is not accepted may have a part that is, because it satisfies more obligations []g. [Loop.Narrow] looks for
-// it, as in Baier and others, "Generic Emptiness Check for Fun and Profit", 2019.
+// A loop that is not accepted may therefore contain a smaller loop that is accepted, because the smaller loop avoids
+// the states that falsify some []g. [Loop.Narrow] looks for such a sub-loop, as in Baier and others, "Generic Emptiness
+// Check for Fun and Profit", 2019.
 type Loop struct {
 	a           *Automaton
 	state       State
 	values      []Values
-	obligations []*term // those of the case, by number
+	obligations []*term // all obligations of the case, by number
 }
 
-// Loop returns the loop with the given values, which it does not copy. s is the state of a at its beginning, or the
-// [Automaton.Or] of those at several places in it.
+// Loop returns the loop with the given values. It does not copy the slice. s is the automaton state on entering the
+// loop. If the loop can be entered at several places, s may be the [Automaton.Or] of the automaton states at these
+// places.
 func (a *Automaton) Loop(s State, values []Values) Loop {
 	return Loop{a: a, state: s, values: values, obligations: a.obligationsOfCase(s)}
 }
@@ -34,8 +37,9 @@ func (l *Loop) each(set Obligations) iter.Seq[*term] {
 
 func (l *Loop) suffice(satisfied Obligations) bool { return l.a.Suffice(l.state, satisfied) }
 
-// prune returns set without the obligations among doubtful that the loop does not satisfy, given only the other obligations in
-// set. If inPart is true, it keeps those that a part of the loop might satisfy.
+// prune tests each obligation of set that is also in doubtful, and returns set without the ones that the loop does not
+// satisfy. A nested obligation counts as true only if it is still in set. If inPart is true, prune keeps every
+// obligation that some sub-loop might satisfy.
 func (l *Loop) prune(set, doubtful Obligations, inPart bool) Obligations {
 	for d := range l.each(set & doubtful) {
 		forAll := d.op == always && !inPart
@@ -56,8 +60,9 @@ func (l *Loop) Satisfied() Obligations {
 // Accepted reports whether the loop violates the formula.
 func (l *Loop) Accepted() bool { return l.suffice(l.Satisfied()) }
 
-// Needed returns obligations that an accepted loop satisfies, and that suffice. It leaves out the promises that it can. Each
-// part of the loop that keeps the others somewhere satisfies these obligations too.
+// Needed returns a subset of the obligations that an accepted loop satisfies, which is still enough for a violation. It
+// omits as many promises as it can, so that a counterexample has fewer states to visit. Any sub-loop that keeps the
+// remaining promises satisfies the whole subset.
 func (l *Loop) Needed() Obligations {
 	needed := l.Satisfied()
 	for d := range l.each(needed) {
@@ -68,8 +73,8 @@ func (l *Loop) Needed() Obligations {
 	return needed
 }
 
-// Broken returns the promises among the result of [Loop.Needed] that a state of that loop with the values v does not
-// keep. s only selects the case.
+// Broken returns the promises in needed that a state with the values v does not keep. needed must be the result of
+// [Loop.Needed] for a loop that contains the state. s only selects the case.
 func (a *Automaton) Broken(s State, needed Obligations, v Values) (broken Obligations) {
 	for _, d := range a.obligationsOfCase(s) {
 		if needed&d.bit != 0 && !d.parts[0].holds(v, needed) {
@@ -79,12 +84,15 @@ func (a *Automaton) Broken(s State, needed Obligations, v Values) (broken Obliga
 	return broken
 }
 
-// Guess restricts a search to the loops that satisfy some obligations, and do not satisfy others.
+// Guess restricts a search to the loops that satisfy all obligations in Satisfied and none in Unsatisfied.
 type Guess struct{ Satisfied, Unsatisfied Obligations }
 
-// Narrow is for a loop that is not accepted, and looks for an accepted part that agrees with the guess. It returns a
-// function that reports whether such a part might have given values. If that is true of all values in the loop, it
-// returns nil and an obligation instead, and the caller must try both guesses about that obligation.
+// Narrow helps to find an accepted sub-loop of l, which must not be accepted itself. It considers only sub-loops that
+// agree with the guess g.
+//
+// If some values of l cannot occur in such a sub-loop, Narrow returns a function keep that is false for these values.
+// The caller removes their states and searches the rest. Otherwise Narrow returns nil and one obligation, open. The
+// caller must then search twice: with the guess that open is satisfied, and with the guess that it is not.
 func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Obligations) {
 	all := l.a.states[l.state].obligations
 	possible := l.prune(all&^g.Unsatisfied, all, true)

@@ -14,43 +14,41 @@ type Values uint64
 // Has reports whether the predicate with the given index is true.
 func (v Values) Has(predicate int) bool { return v>>predicate&1 != 0 }
 
-// Obligations is a set of obligations, with a bit for each. An obligation is a part of the form []g, <>g, []<>g or <>[]g in the negation
-// of a formula: something that the rest of a behaviour may have to satisfy for a violation.
+// Obligations is a set of obligations, with one bit for each. The package comment defines the term.
 type Obligations uint64
 
-// limit is the maximum number of predicates in a formula, and that of its obligations.
+// limit is the maximum number of predicates in a formula, and also the maximum number of obligations.
 const limit = 64
 
 // Monitor recognizes the behaviours that violate a formula. It is safe for concurrent use.
 type Monitor struct {
 	Predicates []func(s memory.StatePtr) bool
-	Initially  bool // whether a violation begins in the initial state, and not in any
-	// Simple is set if a violation leaves no choice and nothing to remember: it is a conjunction of conditions on its
-	// first state, on all its states, and on infinitely many. Then Begins, Continues and Broken recognize it.
-	// Other monitors need an [Automaton].
+	Initially  bool // whether a violation must begin in the initial state; otherwise it may begin in any state
+	// Simple is set if a violation can be recognized one state at a time. That is so if it is a conjunction of
+	// conditions on its first state, on all of its states, and on infinitely many of its states. Begins, Continues and
+	// Broken test these three kinds of condition. Other monitors need an [Automaton].
 	Simple bool
-	// Promises is an upper bound for the numbers of promises. A promise is an obligation <>g or []<>g that a loop keeps by
-	// visiting a state with g.
+	// Promises is greater than the number of every promise, so a set of promises fits into this many bits.
 	Promises int
 
 	violation      *Formula // true of the behaviour from the state where the violation begins
 	predicateIndex map[*func(s memory.StatePtr) bool]int
 	first          *term   // violation, compiled
 	cases          []*term // the formula is violated if one of these is true in the initial state
-	obligations    int     // in first and all cases
+	obligations    int     // the total number of obligations compiled so far
 }
 
 // term is a compiled formula.
 type term struct {
 	op          operator // for an obligation, the inner operator if it has two
 	parts       []*term
-	predicates  Values      // those that occur in it
-	obligations Obligations // those that occur in it, including itself
-	depth       int         // the greatest of its predicates
+	predicates  Values      // the predicates that occur in the term
+	obligations Obligations // the obligations that occur in the term, including itself
+	depth       int         // the greatest depth of its predicates
 
 	// The other fields are for obligations. Each case numbers its obligations separately, inner ones first.
 	bit      Obligations
-	id       int         // like the number of bit, but unique among all cases
+	id       int         // a number that, unlike bit, is unique among all cases
 	double   bool        // it is []<>g or <>[]g
 	outer    Obligations // the obligations in which it occurs
 	siblings *[]*term    // the obligations of its case, by number
@@ -124,8 +122,8 @@ func (m *Monitor) compile(f *Formula, obligations *[]*term) *term {
 	return t
 }
 
-// cases returns formulas whose disjunction is f. Searching for each alone takes fewer guesses (see [Loop.Narrow]), and
-// gives a counterexample that violates one goal instead of as many as it can.
+// cases splits f into formulas whose disjunction is f. Searching for each case separately takes fewer guesses (see
+// [Loop.Narrow]). It also gives a counterexample that violates one goal, instead of as many goals as possible.
 func (f *Formula) cases() []*Formula {
 	switch {
 	case !f.temporal():
@@ -143,11 +141,13 @@ func (f *Formula) cases() []*Formula {
 	return []*Formula{f}
 }
 
-// casesOfConjunction is like cases. The numbers of cases multiply, so it splits the conjuncts only where that pays: those
-// that need states and have more than two cases, and only if there are at most two, such as an assumption and a goal.
+// casesOfConjunction returns the cases of a conjunction, by distributing "and" over the cases of the conjuncts. This
+// multiplies the numbers of cases, so it splits only wide conjuncts: those that have more than two cases and would add
+// automaton states or many guesses. If more than two conjuncts are wide, it splits none. Two are enough for an
+// assumption and a goal.
 func casesOfConjunction(conjuncts []*Formula) []*Formula {
-	// A disjunction that ignores the prefix adds no states, but guesses. Beside an obligation such as [](p => <>q), n
-	// conjunctions such as []<>p /\ <>[]~q would take 2^n of them.
+	// A disjunction that ignores the prefix adds no automaton states, but it adds guesses. Next to an obligation such
+	// as [](p => <>q), a disjunction of n terms such as []<>p /\ <>[]~q would take 2^n guesses.
 	remembers := slices.ContainsFunc(conjuncts, func(f *Formula) bool { return f.temporal() && !f.ignoresPrefix() })
 	isWide := func(f *Formula) bool {
 		cases := f.cases()
@@ -199,7 +199,7 @@ func (t *term) simple() bool {
 	return t.obligations == 0
 }
 
-// holds evaluates t in a state with the values v, from which exactly the given obligations are satisfied.
+// holds evaluates t in a state with the values v. An obligation in t counts as true if it is in satisfied.
 func (t *term) holds(v Values, satisfied Obligations) bool {
 	switch t.op {
 	case now:
@@ -217,7 +217,7 @@ func (t *term) holds(v Values, satisfied Obligations) bool {
 // Begins reports whether a violation can begin in a state with the given values.
 func (m *Monitor) Begins(v Values) bool { return m.first.mayHold(v) }
 
-// mayHold reports whether a first state with the values v does not already make t false.
+// mayHold reports whether t can be true of a behaviour whose first state has the values v.
 func (t *term) mayHold(v Values) bool {
 	switch t.op {
 	case and:
@@ -249,14 +249,15 @@ func (t *term) failing(op operator, v Values) Obligations {
 	return 0
 }
 
-// BeginsAnywhere reports whether the monitor is simple, and a violation can begin in every state in which one can go on.
+// BeginsAnywhere reports whether the monitor is simple and puts no extra condition on the first state of a violation. A
+// violation can then begin in every state in which Continues is true.
 func (m *Monitor) BeginsAnywhere() bool {
 	onFirstState := func(f *Formula) bool { return !f.temporal() }
 	return m.Simple && !m.Initially && !slices.ContainsFunc(m.violation.conjuncts(), onFirstState)
 }
 
-// Premise reports whether a state with the given values satisfies the condition under which the formula says
-// something about later states: p for p => <>q. It returns true if there is no such condition.
+// Premise reports whether the premise of the formula is true in a state with the given values. For example, the premise
+// of p => <>q is p. If the formula has no premise, Premise returns true.
 func (m *Monitor) Premise(first Values) bool { return m.first.premisesHold(first) }
 
 // premisesHold reports whether the premises of t hold for v. A premise is a condition on the first state that is joined
