@@ -20,8 +20,8 @@ type place struct {
 	cache     *labelCache
 }
 
-// labelCache holds the labels of some elements that a place has had recently. splitter.labels has the labels of all
-// elements, but a lookup there is slower.
+// labelCache caches the labels of the elements that were recently seen at one place. splitter.labels contains the
+// labels of all elements, but a lookup there is slower.
 type labelCache [1 << cacheBits]cacheEntry
 
 const cacheBits = 6
@@ -32,7 +32,7 @@ type cacheEntry struct {
 	label   machine.Label // 0 in an empty slot
 }
 
-// slot returns the entry of p.cache for an element. It may hold another one.
+// slot returns the entry of p.cache that an element hashes to. The entry may hold a different element.
 func (p *place) slot(element []byte) *cacheEntry {
 	var h uint32
 	for _, b := range element {
@@ -114,14 +114,16 @@ func (s *splitter) rewriteEdges(ctx context.Context) error {
 	return nil
 }
 
-// splitter gives each element a class, and a label that the machine does not use.
+// splitter relabels edges for SplitByElement. It gives each element its own class, and a new label that the machine
+// does not use.
 type splitter struct {
 	g      *Graph
 	places []place                               // by class
 	labels map[machine.InstanceKey]machine.Label // all new labels so far
 }
 
-// newLabel returns the label for an edge of a class from a state. It is that of the class, unless that is byPlace.
+// newLabel returns the label for an edge of the given class from a state. If the class is byPlace, this is the label of
+// the element at that place in the state. Otherwise it is the label of the class.
 func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	old := &s.g.classes[class]
 	if !old.byPlace {
@@ -136,7 +138,7 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 	return cached.label
 }
 
-// labelOf returns the label of a move. A new move gets the next free one, and a class of its own.
+// labelOf returns the label of an instance key. A new key gets the next free label and a class of its own.
 func (s *splitter) labelOf(move machine.InstanceKey) machine.Label {
 	label, known := s.labels[move]
 	if !known {
