@@ -4,24 +4,21 @@ import (
 	"slices"
 )
 
-// choose returns the position of a random successor in the batch, or -1 if all of them leave
-// the bound.
+// choose returns the position of a random successor in the batch, or -1 if all successors are outside the constraint.
 //
-// Choosing all steps with the same probability finds few bugs. Many bugs occur only if
-// one action is delayed while another one is taken repeatedly. The probability of that
-// falls with every step. For example, such walks hardly ever commit in two-phase commit
-// with seven managers, since any of them may abort first.
+// Choosing all steps with the same probability finds few bugs. Many bugs occur only if one action is delayed while
+// another is taken repeatedly, and the probability of that falls with every step. For example, such walks hardly ever
+// commit in two-phase commit with seven managers, since any manager may abort first.
 //
-// So every walk has its own weights. Each action and each instance gets a random power
-// of two from 1 to 1/128. The probability of an instance is proportional to the product
-// of both. Groce, Zhang, Eide, Chen and Regehr ("Swarm Testing", 2012) exclude some
-// features from each test. A low weight only delays them, so that no walk gets stuck.
+// So every walk has its own weights. Each action and each instance gets a random power of two from 1 to 1/128. The
+// probability of an instance is proportional to its own weight times the weight of its action. Groce, Zhang, Eide, Chen
+// and Regehr ("Swarm Testing", 2012) exclude some features from each test. Here a low weight only delays an action, so
+// a walk can always continue.
 //
-// The variants were compared for 109 discoveries in ten scenarios of bcsid-map,
-// two-phase and die-hard, with nine seeds each and 3,000 walks. Of the 981 trials, this
-// one missed none. With weights for actions only, walks missed 1; with weights for
-// instances only, 5. Choosing an instance with equal probabilities missed 32, and
-// choosing first an action and then an instance missed 39.
+// The variants were compared on 109 discoveries in ten scenarios of bcsid-map, two-phase and die-hard, with nine seeds
+// each and 3,000 walks. This variant missed none of the 981 trials. With weights for actions only, walks missed 1; with
+// weights for instances only, 5. Choosing an instance with equal probabilities missed 32, and choosing first an action
+// and then an instance missed 39.
 func (w *walker) choose() int {
 	w.weigh()
 	for len(w.choices) > 0 {
@@ -51,7 +48,8 @@ func (w *walker) pickWeighted() int {
 	return k
 }
 
-// weigh computes the weight of each choice. It is a hash, so that it stays the same throughout the walk.
+// weigh computes the weight of each choice. The weights are derived from a hash, so that they stay the same throughout
+// the walk.
 func (w *walker) weigh() {
 	const maxHalvings = 7
 	const maxWeight = 1 << (2 * maxHalvings) // so the least weight is 1
