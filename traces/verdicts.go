@@ -31,10 +31,10 @@ func resultText(r *result.Result) string {
 	if r.ReachedElsewhere {
 		text += ", but reachable in another scenario"
 	}
-	text = plain.Join(", ", text, assumption(r))
 	if r.Pruned > 0 {
-		text += " (bounded: " + plain.Count(r.Pruned, "state") + " cut)"
+		text += " within the constraint (" + plain.Count(r.Pruned, "state") + " pruned)"
 	}
+	text = plain.Join(", ", text, assumption(r))
 	if hasLength(r) {
 		text += ", " + plain.Count(r.Steps, "step")
 	}
@@ -64,7 +64,7 @@ func verdictCell(r *result.Result) span {
 	}
 	cell.text = plain.Join(" ", cell.text, assumption(r))
 	if r.Pruned > 0 {
-		cell.text += " bounded"
+		cell.text += " constrained"
 	}
 	return cell
 }

@@ -40,7 +40,7 @@ type Full struct {
 }
 
 func (f Full) Error() string {
-	return fmt.Sprintf("the bound of %s is %d", cmp.Or(f.name, "a local variable"), f.Capacity)
+	return fmt.Sprintf("the capacity of %s is %d", cmp.Or(f.name, "a local variable"), f.Capacity)
 }
 
 // nameOf returns the name of the field that is full. For a collection outside the states that w has passed to the spec,
@@ -158,9 +158,3 @@ func specFrame() string {
 	}
 	return ""
 }
-
-// BoundError is the reason why a search is incomplete if a bound is the cause: that of the spec, or a limit on the
-// depth or the number of states.
-type BoundError string
-
-func (e BoundError) Error() string { return string(e) }

@@ -406,7 +406,7 @@ func TestFullCollectionIsNamed(t *testing.T) {
 		}
 		_, _, ofStep := m.NewWorker().Step(m.Init[0], m.Actions[1].First)
 		for _, evalErr := range []*machine.EvalError{ofStep, m.NewWorker().Expand(m.Init[0], m.NewBatch(1))} {
-			if !strings.Contains(fmt.Sprint(evalErr), "is full: the bound of "+want+" is 1") {
+			if !strings.Contains(fmt.Sprint(evalErr), "is full: the capacity of "+want+" is 1") {
 				t.Errorf("got %v, want the name %s", evalErr, want)
 			}
 		}
@@ -431,7 +431,7 @@ func TestEvalErrors(t *testing.T) {
 		{"panicking guard", model.Act("A", func(s *lock) bool { panic("boom") }, full), machine.Panicked, "A: panic: boom"},
 		{"index out of range", model.Act1("A", model.Values("c", 7), func(s *lock, c int) bool { return s.Holder[c] }, func(*lock, int) {}),
 			machine.Panicked, "A(c=7): panic: index out of range [7] with length 3"},
-		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the bound of a local variable is 1"},
+		{"full sequence", model.Act("A", yes, full), machine.SequenceFull, "A: Seq or Bag is full: the capacity of a local variable is 1"},
 		{"writing guard", model.Act("A", func(s *lock) bool { s.Granted = true; return true }, full), machine.SequenceFull, "A"},
 		{"writing guard alone", model.Act("A", func(s *lock) bool { s.Ghost++; return false }, full), machine.Writes, "guard of A"},
 	} {

@@ -341,7 +341,7 @@ func TestAuthor(t *testing.T) {
 func TestHonest(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)
-	for name, want := range map[string]string{"lamport": "up to the bounds", "two-phase": "All 288 possible states"} {
+	for name, want := range map[string]string{"lamport": "within the constraint", "two-phase": "All 288 possible states"} {
 		b.open(url+"#spec="+name+"&initial=0", 1400)
 		b.until(fmt.Sprintf(`document.querySelector("#verdict.good")?.textContent.includes(%q)`, want))
 	}

@@ -43,7 +43,7 @@ type State struct {
 var Definition = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	// A channel has room for one message more than the limit, so that Constraint can cut the step that exceeds it.
+	// A channel has room for one message more than the limit, so that Constraint can prune the step that exceeds it.
 	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))

@@ -4,7 +4,7 @@
 // an order on which all processes agree.
 //
 // The spec teaches how to bound a counter that grows forever. Constraint limits the clocks, and verdicts
-// say that they hold up to this bound.
+// say that they hold within the constraint.
 package lamport
 
 import (

@@ -102,7 +102,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Constraint: func(s *State) bool {
 			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
-			// The counters can grow forever, so the search is cut here. The token sums up several counts, so it gets a
+			// The counters can grow forever, so the search is pruned here. The token sums up several counts, so it gets a
 			// wider limit; the factor is arbitrary.
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
