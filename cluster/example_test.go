@@ -27,7 +27,7 @@ func ExampleMain() {
 	//   ✓ Small       holds
 	//   ✓ NoDeadlock  holds
 	//
-	//   4 distinct states, 5 generated, depth 4; complete
+	//   4 distinct states, 5 generated, depth 4; complete; no assertion fails
 	//
 	// All 2 checks pass.
 	// 0
