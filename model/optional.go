@@ -2,7 +2,8 @@ package model
 
 import "fmt"
 
-// Optional is an identifier or, if zero, none: s.Holder == model.Some(c).
+// Optional holds either an identifier or nothing. The zero value holds nothing, and == compares values: s.Holder ==
+// model.Some(c).
 type Optional[E integer] struct {
 	some bool
 	id   E // 0 unless some
@@ -25,7 +26,7 @@ func (o Optional[E]) Renamed(r *Renaming[E]) Optional[E] {
 	return o
 }
 
-// String returns the identifier as text, or none.
+// String returns the identifier as text, or "none".
 func (o Optional[E]) String() string {
 	if !o.some {
 		return "none"

@@ -17,14 +17,14 @@ type integer interface {
 	~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int8 | ~int16 | ~int32 | ~int64
 }
 
-// Set is a set of identifiers, with a bit of W for each. Set[Client, uint8]
-// has room for the clients 0 to 7. Any other identifier makes its methods panic,
-// which mc reports as a spec error. The zero value is empty, and == compares sets.
+// Set is a set of identifiers, stored as a bit mask of type W. A Set[Client, uint8] can hold the clients 0 to 7. Any
+// other identifier makes its methods panic, which mc reports as a spec error. The zero value is empty, and == compares
+// sets.
 type Set[E integer, W unsigned] struct {
 	bits W `wrap:"ok"`
 }
 
-// bit returns the mask of e, and panics if there is no room for it.
+// bit returns the bit mask for e. It panics if W has no bit for e.
 func (s Set[E, W]) bit(e E) W {
 	if W(1)<<uint64(e) == 0 {
 		panic(memberError[E, W]{e})
@@ -32,7 +32,7 @@ func (s Set[E, W]) bit(e E) W {
 	return 1 << uint64(e)
 }
 
-// memberError is the panic of Set.bit, which would not be inlined if it made the text itself.
+// memberError is the panic value of Set.bit. It formats its message lazily, so that Set.bit stays small enough to inline.
 type memberError[E any, W unsigned] struct{ member E }
 
 func (e memberError[E, W]) Error() string {
