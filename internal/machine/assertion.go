@@ -7,8 +7,9 @@ import (
 
 // Assertions is the name of the optional property that no step fails a model.Assert.
 //
-// A failure unwinds the effect as a panic does, so searches treat it as an [EvalError]: they end after its level, and find a
-// shortest path to the state before the step. Only their result makes it a violation, with [Machine.FailingStep].
+// A failed assertion aborts the effect with a panic, so searches treat it as an [EvalError]: they stop after the
+// current level, and find a shortest path to the state before the step. It becomes a violation only when the result is
+// built, with [Machine.FailingStep].
 const Assertions = "Assertions"
 
 // Failure is the panic value of model.Assert.
@@ -17,16 +18,17 @@ type Failure struct {
 	Location Location
 }
 
-// String returns the text in quotes, since it says what is not true, and the line.
+// String returns the assertion's text and source line. The text is quoted, since it states the condition that is false.
 func (f Failure) String() string {
 	return fmt.Sprintf("%q fails at %s:%d", f.Text, path.Base(f.Location.File), f.Location.Line)
 }
 
-// IsAssertion reports whether f, which may be nil, is a failed assertion in a step, and so no error of the spec.
+// IsAssertion reports whether f is a failed assertion in a step, which counts as a violation and not as a spec error. f
+// may be nil.
 func (f *EvalError) IsAssertion() bool { return f != nil && f.Kind == AssertionFailed && f.InStep }
 
-// FailingStep returns b with one more step, which must fail an assertion. The new state is as the effect has left it
-// at the assertion.
+// FailingStep returns b extended by the step "by", which must fail an assertion. The new last state contains the
+// changes that the effect made before the assertion.
 func (m *Machine) FailingStep(b *Behaviour, by Label) *Behaviour {
 	w, last := m.NewWorker(), b.Last()
 	copyWords(w.step, Words(last)) // in case the guard asserts

@@ -7,11 +7,11 @@ import (
 // Batch is a reusable list of successors. It grows as needed.
 type Batch struct {
 	Labels []Label  // the instance that led to each state
-	words  []uint64 // cap(Labels) states
+	words  []uint64 // space for cap(Labels) states
 	stride int      // words per state
 }
 
-// NewBatch returns an empty batch for states of m, with room for n states.
+// NewBatch returns an empty batch for states of m, with capacity for n states.
 func (m *Machine) NewBatch(n int) *Batch {
 	stride := m.StateBytes / wordBytes
 	return &Batch{
@@ -52,13 +52,14 @@ func (b *Batch) grow() {
 	b.words = append(b.words, make([]uint64, missingWords)...)
 }
 
-// DropStuttering removes the successors that equal state from the positions first to end-1. It moves the others, in
-// order, to the positions that begin at to, and returns the position after the last one.
+// DropStuttering compacts the successors at positions first to end-1, dropping those that equal state. The remaining
+// successors keep their order and are stored from position "to" on. It returns the position after the last one stored.
 func (b *Batch) DropStuttering(to, first, end int, state []byte) int {
 	source := Words(state)
 	if n := len(source); n <= 3 {
 		// The fast path for short states has no branch, since the processor cannot predict which steps stutter. It
-		// copies every successor, but advances only past those that differ. Its three words may be the same ones.
+		// copies every successor, but advances only past those that differ. If a state has fewer than three words, some
+		// of the three indices coincide.
 		w, middle, last := b.words, n/2, n-1
 		x0, y0, z0 := source[0], source[middle], source[last]
 		for i := first; i < end; i++ {
@@ -91,9 +92,8 @@ func (b *Batch) DropAllStuttering(state []byte) { b.Truncate(b.DropStuttering(0,
 // Truncate keeps only the first n states.
 func (b *Batch) Truncate(n int) { b.Labels = b.Labels[:n] }
 
-// FirstDifference compares two expansions of a state. The first one is in a from
-// position first on, the second one is all of b. It returns the first instance with
-// different successors.
+// FirstDifference compares two expansions of the same state: the successors in a from position first on, and all
+// successors in b. It returns the first instance for which they differ.
 func FirstDifference(a *Batch, first int, b *Batch) (by Label, differ bool) {
 	n := a.Len() - first
 	for i := range max(n, b.Len()) {

@@ -11,9 +11,8 @@ import (
 type Behaviour struct {
 	States [][]byte // States[0] is initial
 	Labels []Label  // Labels[i] leads from States[i] to States[i+1]
-	// Loop is NoLoop for a prefix. In a lasso the last state equals States[Loop] up to the spec's view, and the
-	// steps between them repeat forever. If Loop is the last index, the behaviour stays
-	// in that state.
+	// Loop is NoLoop for a finite prefix. In a lasso, the last state equals States[Loop] up to the spec's view, and the
+	// steps between them repeat forever. If Loop is the last index, the behaviour stutters in that state forever.
 	Loop int
 	// EvalError is set if the behaviour ends with a spec error.
 	EvalError *EvalError
@@ -24,10 +23,10 @@ type Behaviour struct {
 // NoLoop is the Loop of a [Behaviour] that is a finite prefix.
 const NoLoop = -1
 
-// NewBehaviour returns the behaviour that has only its first state.
+// NewBehaviour returns a behaviour with one state and no steps.
 func NewBehaviour(first []byte) *Behaviour { return &Behaviour{States: [][]byte{first}, Loop: NoLoop} }
 
-// Append adds a step to a copy of the state next.
+// Append adds a step with the label "by" that leads to next. It copies next.
 func (b *Behaviour) Append(by Label, next []byte) {
 	b.States, b.Labels = append(b.States, slices.Clone(next)), append(b.Labels, by)
 }
@@ -43,13 +42,14 @@ func (b *Behaviour) Last() []byte { return b.States[b.Steps()] }
 // Steps returns the number of steps.
 func (b *Behaviour) Steps() int { return len(b.Labels) }
 
-// LoopsUpToView reports whether b is a lasso whose loop closes only up to the view, so that each round has other states.
+// LoopsUpToView reports whether b is a lasso whose last state equals States[Loop] only under the view. Each iteration
+// of such a loop visits different concrete states.
 func (b *Behaviour) LoopsUpToView() bool {
 	return b.Loop != NoLoop && b.Loop < b.Steps() && !bytes.Equal(b.States[b.Loop], b.Last())
 }
 
-// Replay checks that the first state of b is initial and that each step is enabled and
-// leads to the next state. The error describes the first step that is not.
+// Replay checks that the first state of b is initial and that each step is enabled and leads to the next state. The
+// error describes the first step that fails this check.
 func (m *Machine) Replay(b *Behaviour) error {
 	if len(b.States) != len(b.Labels)+1 {
 		return fmt.Errorf("%d states and %d steps", len(b.States), len(b.Labels))

@@ -1,6 +1,6 @@
 package machine
 
-// Call is a call of a spec's function that has not returned.
+// Call describes a call into a spec's function, either one that is still running or one that failed.
 type Call struct {
 	Kind     CallKind
 	Label    Label  // for CallStep
@@ -45,15 +45,15 @@ const (
 	WhereRename = "renaming"
 )
 
-// callRecord describes a worker's current call of the spec, so that a panic or a hang can be attributed.
+// callRecord describes a worker's current call of the spec, so that a panic or a hang can be traced to that call.
 type callRecord struct {
 	turn  uint64 // odd while a function of the spec runs
 	kind  CallKind
-	index Label // or the index of a property
+	index Label // the label of a step, or the index of a property
 }
 
-// begin records the start of a call. Expanding a state is a single call that only
-// updates the label. This costs one store, since no other core reads the record.
+// begin records the start of a call. Expanding a state counts as one call, during which the actions update only the
+// label. Each update is one plain store, since no other core normally reads the record.
 func (c *callRecord) begin(kind CallKind, index int) {
 	c.turn++
 	c.kind, c.index = kind, Label(index)
@@ -78,7 +78,7 @@ func (w *Worker) Calling() *Call {
 	case r.kind == CallProperty && int(r.index) < len(m.Properties):
 		c.Property = int(r.index)
 	case r.kind == CallStep, r.kind == CallProperty:
-		return nil // the index is out of range: the worker is just writing the record
+		return nil // out of range: the worker is in the middle of writing the record
 	}
 	state := make([]uint64, len(w.from))
 	for i := range state { // unlike copy, a loop is hidden from the race detector

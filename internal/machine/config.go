@@ -30,10 +30,10 @@ type Setting struct {
 	Want    string `json:"want"` // the Range as text
 	Doc     string `json:"doc"`
 	Key     string `json:"key,omitempty"` // the key in the real system's configuration, which is another name of the setting
-	// Bound is what the setting counts, such as "crashes", if it limits the state space.
+	// Bound is set if the setting limits the state space. It says what the setting counts, such as "crashes".
 	Bound string `json:"bound,omitempty"`
-	// Fix reports whether the setting is a fix, which Selection.Fix switches on. Part
-	// reports whether it is a part of the real fix: "on" switches on all parts.
+	// Fix reports whether the setting is a fix, which Selection.Fix turns on. InPatch reports whether the fix is part
+	// of the bug report's patch. The fix name "on" turns on all such parts.
 	Fix     bool `json:"fix,omitempty"`
 	InPatch bool `json:"inPatch,omitempty"`
 }

@@ -31,7 +31,7 @@ const (
 	Exits   EvalErrorKind = "ends its goroutine, like runtime.Goexit and t.FailNow"
 )
 
-// Full is the panic value of a sequence that would exceed its bound.
+// Full is the panic value for adding to a Seq or Bag that is at its capacity.
 type Full struct {
 	Capacity int          // maximum number of elements
 	Type     reflect.Type // of the Seq or Bag
@@ -43,8 +43,9 @@ func (f Full) Error() string {
 	return fmt.Sprintf("the capacity of %s is %d", cmp.Or(f.name, "a local variable"), f.Capacity)
 }
 
-// nameOf returns the name of the field that is full. For a collection outside the states that w has passed to the spec,
-// it names the first field of the same type, or returns "".
+// nameOf returns the name of the state field that holds the full collection. If the collection is not in any state that
+// w passed to the spec, it is a local variable. nameOf then describes it by the first field of the same type, or
+// returns "" if there is no such field.
 func (w *Worker) nameOf(full Full) string {
 	m, x := w.Machine, &w.expansion
 	states := []uintptr{uintptr(x.From), uintptr(StatePtr(&w.next[0])), uintptr(StatePtr(&w.step[0]))}
@@ -60,9 +61,10 @@ func (w *Worker) nameOf(full Full) string {
 	return ""
 }
 
-// nameOfPart returns the name of the first part of a state that has the type t and a matching offset, or "".
+// nameOfPart returns the name of the first part of the state type that has type t and whose offset satisfies matches.
+// It returns "" if there is none.
 func (m *Machine) nameOfPart(t reflect.Type, matches func(offset uintptr) bool) string {
-	// The visible fields come first, since their names have the values of index tags.
+	// Try the visible fields first: their names use the values from index tags.
 	for _, outer := range append(slices.Clip(m.Fields), StateField{Type: m.Spec.State}) {
 		for _, f := range outer.partsOfType(t) {
 			if matches(f.Offset) {
@@ -73,7 +75,7 @@ func (m *Machine) nameOfPart(t reflect.Type, matches func(offset uintptr) bool) 
 	return ""
 }
 
-// EvalError is an error in the spec's own code, found while evaluating it.
+// EvalError is a spec error: a defect in the spec's own code, found while running that code.
 type EvalError struct {
 	Kind  EvalErrorKind
 	Where string // "action Grant(client=1)", "property Mutex"
@@ -83,15 +85,17 @@ type EvalError struct {
 	InStep bool
 	// Call is the call that failed, without a state; nil if unknown.
 	Call *Call
-	// Set is the symmetric set that causes the spec error, or "".
+	// Set names the symmetric set that caused the error, or is empty.
 	Set string
-	// Keys names the fields whose keys may have caused the spec error instead of the spec: see package symmetry.
+	// Keys names the fields from which package symmetry derived sort keys, if these keys and not the spec may have
+	// caused the error.
 	Keys []string
 	// Failure is set if the kind is AssertionFailed.
 	Failure Failure
 }
 
-// SharedVariables is the rule on variables, for the errors that a breach of it can cause.
+// SharedVariables states the rule against writing shared variables. It is added to the errors that breaking the rule
+// can cause.
 const SharedVariables = "a spec's functions run on several goroutines and must only read the local variables of build " +
 	"(check with: go run -race . check)"
 
@@ -106,10 +110,11 @@ func (f *EvalError) Error() string {
 	return text
 }
 
-// CanRetry reports whether the call that has failed can safely be repeated. f may be nil.
+// CanRetry reports whether the failed call can safely be repeated, that is, it did not hang or end its goroutine. f may
+// be nil.
 func (f *EvalError) CanRetry() bool { return f == nil || f.Kind != Endless && f.Kind != Exits }
 
-// EvalErrorIn returns a spec error in the called function.
+// EvalErrorIn returns a spec error of the given kind, attributed to the call c.
 func (m *Machine) EvalErrorIn(c *Call, kind EvalErrorKind, what string) *EvalError {
 	return &EvalError{Kind: kind, Where: m.Where(c), What: what, Call: c}
 }
@@ -117,12 +122,12 @@ func (m *Machine) EvalErrorIn(c *Call, kind EvalErrorKind, what string) *EvalErr
 // EvalErrorOf turns a recovered panic into a spec error. The deferred function must call it
 // directly, while the panicking frames are still on the stack.
 func EvalErrorOf(r any, where string) *EvalError {
-	// A refinement runs the code of its abstract spec, and passes on a spec error there as a panic.
+	// A refinement runs the code of its abstract spec, and propagates a spec error in that code as a panic.
 	if f, ok := r.(*EvalError); ok {
 		return &EvalError{Kind: f.Kind, Where: where + ": " + f.Where, What: f.What}
 	}
 	what := strings.TrimPrefix(fmt.Sprint(r), "runtime error: ")
-	what = strings.ReplaceAll(Escape(what), "\n", `\n`) // one line, as errors are
+	what = strings.ReplaceAll(Escape(what), "\n", `\n`) // error messages are a single line
 	f := &EvalError{Kind: Panicked, Where: where, What: what}
 	if _, ok := r.(Full); ok {
 		f.Kind = SequenceFull
@@ -158,3 +163,9 @@ func specFrame() string {
 	}
 	return ""
 }
+
+// BoundError is the reason why a search is incomplete, if the cause is the state constraint or a limit on the depth or
+// the number of states.
+type BoundError string
+
+func (e BoundError) Error() string { return string(e) }

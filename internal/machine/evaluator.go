@@ -13,7 +13,7 @@ import (
 type Evaluator struct {
 	*Worker
 	properties []int
-	byScope    PropertiesByScope // of the properties
+	byScope    PropertiesByScope // properties, grouped by scope
 	steps      *Batch            // scratch
 	again      *Batch            // scratch for Recheck
 }
@@ -31,15 +31,14 @@ func (m *Machine) NewEvaluator(properties []int) *Evaluator {
 	}
 }
 
-// Goal is what a behaviour can lead to: a violated property, a witness that is reached,
-// or a spec error.
+// Goal is something that a search looks for: a violation of a property, a state that satisfies a witness, or a spec error.
 type Goal struct {
 	Property      int  // index into Machine.Properties
 	EvalErrorGoal bool // whether it is a spec error; if so, Property is 0
 }
 
-// Reaches reports whether the state to reaches the goal. For a step invariant, it checks the step between from and to;
-// from is nil if to is the first state. For temporal properties, see [Machine.Verify].
+// Reaches reports whether the goal is reached in the state "to". For a step invariant, it checks the step between
+// "from" and "to"; from is nil for an initial state. For temporal properties, use [Machine.Verify].
 func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *EvalError) {
 	if goal.EvalErrorGoal {
 		return e.EvalError(to) != nil, nil
@@ -62,9 +61,10 @@ func (e *Evaluator) Reaches(goal Goal, from, to []byte) (bool, *EvalError) {
 	}
 }
 
-// AppendReached appends to reached the properties that are violated and the witnesses that are true.
-// If from is nil, it checks the state to, and all properties must have the scope OnStates. Otherwise
-// it checks the step, which must lead to a different state, and all must have the scope OnSteps.
+// AppendReached evaluates the given properties, and appends the violated invariants and satisfied witnesses to reached.
+//
+// If from is nil, it checks the state "to", and all properties must have the scope OnStates. Otherwise it checks the
+// step between the two states, which must differ, and all properties must have the scope OnSteps.
 func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([]int, *EvalError) {
 	for len(properties) > 0 {
 		var at int
@@ -82,8 +82,8 @@ func (e *Evaluator) AppendReached(from, to []byte, properties, reached []int) ([
 	return reached, nil
 }
 
-// AppendDeadlocks appends the properties, which must have the scope OnSinks, to reached unless the state is terminal.
-// The state must have no step to a different one.
+// AppendDeadlocks handles a state that has no step to a different state. Unless the state is terminal, it is a
+// deadlock, and all given properties are appended to reached. They must have the scope OnSinks.
 func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]int, *EvalError) {
 	terminal, evalErr := e.Terminal(state)
 	if terminal || evalErr != nil {
@@ -92,8 +92,8 @@ func (e *Evaluator) AppendDeadlocks(state []byte, properties, reached []int) ([]
 	return append(reached, properties...), nil
 }
 
-// Steps returns the steps from state to different states, in the order of their labels.
-// It ignores the spec's bound. The batch is valid until the next call of a method of e.
+// Steps returns the steps from state to different states, in the order of their labels. It ignores the state
+// constraint. The batch is valid until the next call of a method of e.
 func (e *Evaluator) Steps(state []byte) (*Batch, *EvalError) {
 	e.steps.Truncate(0)
 	evalErr := e.Expand(state, e.steps)
@@ -101,8 +101,8 @@ func (e *Evaluator) Steps(state []byte) (*Batch, *EvalError) {
 	return e.steps, evalErr
 }
 
-// deadlock reports whether state has no step to a different state although it is within
-// the bound and not terminal.
+// deadlock reports whether state is a deadlock: it is within the constraint, is not terminal, and has no step to a
+// different state.
 func (e *Evaluator) deadlock(state []byte) (bool, *EvalError) {
 	within, evalErr := e.InConstraint(state)
 	if !within || evalErr != nil {
@@ -126,7 +126,7 @@ func (e *Evaluator) EvalError(state []byte) *EvalError {
 		}
 	}
 	within, evalErr := e.InConstraint(state)
-	if !within || evalErr != nil { // a search takes no steps from a state beyond the bound
+	if !within || evalErr != nil { // a search does not expand a state outside the constraint
 		return evalErr
 	}
 	steps, evalErr := e.Steps(state)
@@ -144,9 +144,9 @@ func (e *Evaluator) EvalError(state []byte) *EvalError {
 	return evalErr
 }
 
-// Recheck returns a spec error if the spec is not deterministic in a state. The caller has expanded the state once, and b
-// has its successors from the index first on. Recheck expands it again and compares the successors. It also evaluates
-// each property twice.
+// Recheck tests whether the spec is deterministic in a state, and returns a spec error if it is not. The caller has
+// already expanded the state into b, from index first on. Recheck expands it again and compares the successors. It also
+// evaluates each property twice.
 func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *EvalError {
 	e.again.Truncate(0)
 	if evalErr := e.Expand(state, e.again); evalErr != nil {
@@ -167,8 +167,8 @@ func (e *Evaluator) Recheck(state []byte, b *Batch, first int) *EvalError {
 	return nil
 }
 
-// RecheckOften expands a state and calls Recheck several times, since a spec may differ only now and then. It returns
-// nil if the first expansion has a spec error.
+// RecheckOften expands a state and calls Recheck several times, since nondeterminism may show only occasionally. It
+// returns nil if the first expansion causes a spec error.
 func (e *Evaluator) RecheckOften(state []byte) (evalErr *EvalError) {
 	const repetitions = 16
 	e.steps.Truncate(0)
@@ -196,7 +196,7 @@ func (m *Machine) Requested(properties []int) []int {
 	return slices.Compact(asked)
 }
 
-// Safety is like Requested, without the temporal properties.
+// Safety is like Requested, but omits the temporal properties.
 func (m *Machine) Safety(properties []int) []int {
 	return slices.DeleteFunc(m.Requested(properties), func(p int) bool { return m.Properties[p].Kind.Temporal() })
 }
@@ -220,7 +220,8 @@ func (a *PropertiesByScope) Remove(decided func(property int) bool) {
 	}
 }
 
-// Open reports whether the byScope has a property for which the search must go on: see Property.Default.
+// Open reports whether a contains a property that requires the search to continue. Once a violation has been found, the
+// default deadlock property no longer counts; see Property.Default.
 func (a *PropertiesByScope) Open(m *Machine, foundViolation bool) bool {
 	for _, properties := range a {
 		for _, p := range properties {

@@ -11,9 +11,8 @@ import (
 // Strength is the strength of a fairness condition.
 type Strength uint8
 
-// Weak fairness: an action that stays enabled forever is taken again. Strong fairness:
-// an action that is enabled infinitely often is taken again. Unfair actions may be
-// ignored forever.
+// Weak fairness: an action that stays enabled forever is eventually taken. Strong fairness: an action that is enabled
+// infinitely often is eventually taken. Unfair actions may be ignored forever.
 const (
 	Unfair Strength = iota
 	Weak
@@ -22,11 +21,10 @@ const (
 
 func (s Strength) String() string { return [...]string{"none", "weak", "strong"}[s] }
 
-// Fairness is a fairness condition for a group of actions, such as all steps of one
-// thread. An action can be limited to certain arguments, in the form of Instance.String:
-// "Receive(fate=taken)". If at least one of them is enabled forever (Weak) or infinitely often
-// (Strong), one of them is taken. If Per is the name of a parameter of all actions,
-// each of its values has a condition of its own. Strength must not be Unfair.
+// Fairness is a fairness condition for a group of actions, such as all steps of one thread. An action can be limited to
+// certain arguments, in the form of Instance.String: "Receive(fate=taken)". If at least one of them is enabled forever
+// (Weak) or infinitely often (Strong), one of them is taken. If Per is set, it names a parameter that all the actions
+// have, and each value of that parameter gets its own condition. Strength must not be Unfair.
 type Fairness struct {
 	Name     string
 	Strength Strength
@@ -34,7 +32,7 @@ type Fairness struct {
 	Per      string
 }
 
-// PerInstance is the Fairness.Per of an action each of whose instances has a condition of its own.
+// PerInstance is a special value of Fairness.Per: each instance of the action gets its own condition.
 const PerInstance = "*"
 
 // MaxConditions is the maximum number of fairness conditions. Liveness checking keeps a
@@ -47,21 +45,21 @@ type Condition struct {
 	Name         string // "WF(Grant)", "SF(Grant(client=1))", "WF(client, writer=w1)"
 	Subject      string // the part of Name in parentheses
 	Strength     Strength
-	Labels       []Label       // instances that count in every state
-	InstanceKeys []InstanceKey // instances that count only with a certain element
+	Labels       []Label       // the instances that the condition covers, in every state
+	InstanceKeys []InstanceKey // instances on a collection that it covers only for one specific element
 }
 
-// Has reports whether a move counts for the condition.
+// Has reports whether the condition covers the instance with the given key.
 func (c *Condition) Has(move InstanceKey) bool {
 	return slices.Contains(c.Labels, move.Label) || slices.Contains(c.InstanceKeys, move)
 }
 
-// Counts reports whether any of the moves counts for the condition.
+// Counts reports whether the condition covers any of the given instances.
 func (c *Condition) Counts(moves []InstanceKey) bool { return slices.ContainsFunc(moves, c.Has) }
 
-// Conditions returns the fairness conditions of the machine in order of declaration. The elements of collections are
-// not known in advance, so there are conditions for single elements only for the given moves. Pass all moves that are
-// enabled in the states of interest.
+// Conditions returns the machine's fairness conditions in declaration order. Some actions have one condition per
+// element of a collection. The elements are not known in advance, so such conditions are created only for the given
+// instance keys. Pass the keys of all instances that are enabled in the states of interest.
 func (m *Machine) Conditions(moves ...InstanceKey) (all []Condition) {
 	for _, f := range m.Fairness {
 		all = append(all, m.conditionsOf(f, moves)...)
@@ -86,7 +84,7 @@ func (m *Machine) FairByElement(action int) bool {
 	return slices.ContainsFunc(m.Fairness, func(f Fairness) bool { return f.byElement(a) && slices.Contains(m.actionsOf(&f), a) })
 }
 
-// actionsOf returns the actions that a declaration names.
+// actionsOf returns the actions that the fairness declaration f names.
 func (m *Machine) actionsOf(f *Fairness) (all []*Action) {
 	for i := range m.Actions {
 		if a := &m.Actions[i]; namesAction(f.Actions, a.Name) {
@@ -151,12 +149,12 @@ func (m *Machine) conditionsOf(f Fairness, moves []InstanceKey) (all []Condition
 	return all
 }
 
-// keyOf returns a key for the condition of f that a move counts for, and its name in reports. byValue must be true if
-// f.Per ranges over the elements of a collection.
+// keyOf determines which of f's conditions covers the given instance. It returns a map key for that condition, and the
+// condition's Subject. byValue must be true if f.Per ranges over the elements of a collection.
 func (m *Machine) keyOf(f *Fairness, move InstanceKey, byValue bool) (key any, subject string) {
 	in := m.InstanceOf(move)
 	switch f.Per {
-	case "": // all moves share one condition
+	case "": // all instances share one condition
 		return nil, f.Name
 	case PerInstance:
 		return move, in.String()
@@ -169,7 +167,7 @@ func (m *Machine) keyOf(f *Fairness, move InstanceKey, byValue bool) (key any, s
 	return subject, subject
 }
 
-// instancesNamed parses a name such as "Receive" or "Receive(fate=taken)". It returns the action, and those of its
+// instancesNamed parses a name such as "Receive" or "Receive(fate=taken)". It returns the action, and the labels of the
 // instances that have the given arguments.
 func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err error) {
 	action, args, wellFormed := name, "", true
@@ -201,8 +199,8 @@ func (m *Machine) instancesNamed(name string) (a *Action, labels []Label, err er
 	return a, labels, err
 }
 
-// hasArguments reports whether in has all arguments of a list such as "node=1, fate=taken". The list may leave out
-// arguments, but must have the others in their order.
+// hasArguments reports whether the instance has every argument in a list such as "node=1, fate=taken". The list may
+// omit arguments, but must keep the rest in parameter order.
 func hasArguments(in Instance, list string) bool {
 	for _, arg := range in.Args {
 		text := arg.Name + "=" + arg.Value
@@ -214,7 +212,7 @@ func hasArguments(in Instance, list string) bool {
 	return list == ""
 }
 
-// validateFairness returns all errors of a declaration.
+// validateFairness returns all errors in the fairness declaration f, joined.
 func (m *Machine) validateFairness(f Fairness) error {
 	var errs []error
 	types := map[reflect.Type]bool{} // of the parameter f.Per in the actions

@@ -5,7 +5,8 @@ import (
 	"sync"
 )
 
-// stepFinder finds the steps between two states, for properties that depend on them.
+// stepFinder finds out which instances lead from one state to another. Refinements and step invariants with Property.Of
+// need this, since their predicates receive only the two states.
 type stepFinder struct {
 	*Worker
 	from, to []byte
@@ -20,7 +21,7 @@ func findersOf(m *Machine) *sync.Pool {
 	}}
 }
 
-// expand sets f.steps to the steps from f.from. It panics with a *EvalError if the spec has one.
+// expand sets f.steps to the steps from f.from. It panics with a *EvalError if the expansion causes a spec error.
 func (f *stepFinder) expand() {
 	// Consecutive calls usually have the same state, since a search checks its steps one after the other.
 	if string(f.expanded) == string(f.from) {
@@ -49,9 +50,12 @@ func (f *stepFinder) step(only []bool) int {
 	return noLabel
 }
 
-// limitToActions makes a step invariant ignore the steps that none of the actions in p.Of takes. Step sees only a pair of
-// states, so it also counts a step of another action between the same states. That changes no verdict of a search, which
-// takes both steps. A caller that compares single steps must also ask AppliesToLabel.
+// limitToActions restricts the step invariant p to the actions in p.Of. It wraps p.Step so that a pair of states passes
+// if none of these actions leads from the first state to the second.
+//
+// p.Step sees only the two states, so it also checks a step of another action that connects the same states. This does
+// not change the verdict of a search, which takes both steps. A caller that checks individual steps must also call
+// AppliesToLabel.
 func (m *Machine) limitToActions(p *Property) error {
 	if p.Step == nil || p.Kind.Temporal() {
 		return fmt.Errorf("property %s: Of needs a property from EveryStep", p.Name)
@@ -85,7 +89,7 @@ func (m *Machine) limitToActions(p *Property) error {
 // AppliesTo reports whether the step invariant is limited to some actions (p.Of), and the given one is among them.
 func (p *Property) AppliesTo(action string) bool { return namesAction(p.Of, action) }
 
-// AppliesToLabel reports whether the property is not limited to some actions, or the label is one of their instances.
+// AppliesToLabel reports whether the property applies to steps with the label l. It always does if p.Of is nil.
 func (p *Property) AppliesToLabel(l Label) bool { return p.labels == nil || p.labels[l] }
 
 // RelabelLastStep attributes the last step of a counterexample to one of the actions in p.Of, if one leads to the

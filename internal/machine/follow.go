@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// StepError describes the first step of a list that a machine cannot take.
+// StepError is the error of [Machine.Follow]. It describes the first step that cannot be taken.
 type StepError struct {
 	Step int // 0 is the initial state, as in Trace.Steps
 	Name string

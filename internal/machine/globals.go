@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// ValidateBuild returns an error for each assignment to a package variable in the function build of a spec. The
-// machines of all scenarios would share that variable. It also looks into the function literals of build, and into
-// the functions of the same file to which build hands its model.Config. Without the source, it returns nil.
+// ValidateBuild returns an error for each assignment to a package variable in a spec's build function. Such a variable
+// would be shared by the machines of all scenarios. It also inspects the function literals in build, and the functions
+// in the same file to which build passes its model.Config. If the source file is not available, it returns nil.
 func ValidateBuild(build any, defined Site) error {
 	f := runtime.FuncForPC(reflect.ValueOf(build).Pointer())
 	if f == nil {
@@ -22,7 +22,7 @@ func ValidateBuild(build any, defined Site) error {
 	}
 	path, line := f.FileLine(f.Entry())
 	paths := []string{path}
-	// A method value has no line of its own. Look for its name beside the definition of the spec.
+	// A method value has no source line of its own. Look for the method by name, in the directory where the spec is defined.
 	method := ""
 	if strings.HasSuffix(f.Name(), "-fm") && packageOf(f.Name()) == defined.Package() {
 		method = shortName(f.Name())
@@ -70,9 +70,10 @@ func takesConfig(n any) (found bool) {
 	return found
 }
 
-// assignedGlobals returns the package variables that a function of a file assigns to, as a whole or in part.
+// assignedGlobals returns the package variables that the given function assigns to, as a whole or in part.
 //
-// The parser resolves the names that the file declares. Any other name belongs to another file or package.
+// The parser resolves only the names that are declared in this file. An unresolved name belongs to another file or
+// package, so it is a package variable too.
 //
 //nolint:staticcheck // ast.Object is deprecated because of composite literals, which are not assigned to
 func assignedGlobals(file *ast.File, function ast.Node, visited map[ast.Node]bool) (all []*ast.Ident) {
@@ -103,7 +104,7 @@ func assignedGlobals(file *ast.File, function ast.Node, visited map[ast.Node]boo
 	return all
 }
 
-// variableOf returns the variable of which x is a part, or nil.
+// variableOf returns the variable at the root of an expression such as v.f[i], or nil if there is none.
 func variableOf(x ast.Expr) *ast.Ident {
 	switch x := ast.Unparen(x).(type) {
 	case *ast.Ident:

@@ -25,8 +25,8 @@ type Scope uint8
 const (
 	OnStates     Scope = iota // in every state
 	OnSteps                   // for every step to a different state
-	OnSinks                   // in the states without such a step
-	InEffects                 // by the steps themselves, which end with an [EvalError]
+	OnSinks                   // in states that have no step to a different state
+	InEffects                 // inside effects, where a failure is reported as an [EvalError]
 	OnBehaviours              // on the graph of all steps: the property is temporal
 )
 

@@ -10,8 +10,8 @@ import (
 
 const wordBytes = 8
 
-// maxStateBytes is the maximum size of a state. Larger state types are usually an
-// error, such as an array that should be a Seq with a smaller bound.
+// maxStateBytes is the maximum size of a state. Larger state types are usually an error, such as an array that should
+// be a Seq with a smaller capacity.
 const maxStateBytes = 1 << 15
 
 // layout describes a state type in memory.
@@ -23,9 +23,8 @@ type layout struct {
 	integers []integerWord // see NearOverflow
 }
 
-// pad marks padding in one word of a state by zero bits in mask. The compiler may leave
-// any value there. It is cleared after every effect, so that equal states have equal
-// bytes.
+// pad describes the padding in one word of a state: the zero bits of mask are padding. The compiler may leave any value
+// there, so padding is cleared after every effect. That way, equal states have equal bytes.
 type pad struct {
 	word int
 	mask uint64
@@ -96,7 +95,7 @@ func validateType(t reflect.Type, path string, errs *[]error) {
 	}
 }
 
-// instead suggests a replacement for some kinds of types that a state cannot contain.
+// instead maps kinds of types that a state cannot contain to a suggested replacement, for error messages.
 var instead = map[reflect.Kind]string{
 	reflect.Slice:   "a model.Seq, such as model.Seq[uint8, [4]uint8] for up to 4 numbers",
 	reflect.Map:     "an array with an element for each key, a model.Set or a model.Bag",
@@ -104,7 +103,7 @@ var instead = map[reflect.Kind]string{
 	reflect.Pointer: "the value itself, or a model.Optional",
 }
 
-// describeKind names the kind of t, followed by t if that says more: "string", "slice ([]int)".
+// describeKind returns the kind of t, followed by the type itself if that differs: "string", "slice ([]int)".
 func describeKind(t reflect.Type) string {
 	if k := t.Kind().String(); k != t.String() {
 		return k + " (" + t.String() + ")"

@@ -51,10 +51,11 @@ func FunctionName(f any) string {
 	return shortName(runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name())
 }
 
-// literal matches the last part of the name of a function literal, or of the body of a loop over a function.
+// literal matches the last component of the runtime's name for a function literal or for the body of a range-over-func loop.
 var literal = regexp.MustCompile(`^(func)?\d|-range\d`)
 
-// shortName returns apply for the names mc/spec/lock.apply, and mc/spec/lock.(*rules).apply-fm of a method value.
+// shortName returns the last component of a function's full name, or "" for a function literal. It returns "apply" both
+// for mc/spec/lock.apply and for the method value mc/spec/lock.(*rules).apply-fm.
 func shortName(function string) string {
 	function = strings.TrimSuffix(strings.TrimSuffix(function, "-fm"), "[...]")
 	name := function[strings.LastIndexByte(function, '.')+1:]
@@ -67,7 +68,7 @@ func shortName(function string) string {
 // Package returns the import path of the package that contains s.
 func (s Site) Package() string { return packageOf(s.frame().Function) }
 
-// packageOf returns the import path in the full name of a function: mc/model for mc/model.(*Entry).Machine. The
+// packageOf returns the import path in the full name of a function: mc/model for mc/model.(*Definition).Machine. The
 // path ends at the first dot after the last slash.
 func packageOf(function string) string {
 	last := strings.LastIndexByte(function, '/') + 1
@@ -89,9 +90,9 @@ var buildInfo = sync.OnceValue(func() *debug.BuildInfo {
 	return &debug.BuildInfo{}
 })
 
-// fileOf returns the path of a file relative to its module. It takes only the base name
-// from the compiler's path, which depends on the machine unless the program was built
-// with -trimpath. The directory follows from the function's package.
+// fileOf returns the path of a source file relative to its module. The compiler's path depends on the build machine
+// unless -trimpath was used. So fileOf takes only the base name from it, and derives the directory from the function's
+// package.
 func fileOf(function, file string) string {
 	build := buildInfo()
 	name := path.Base(strings.ReplaceAll(file, `\`, "/"))

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// NameKind is what a name stands for. Its text is the word in messages.
+// NameKind says what kind of thing a name refers to. Its value is the word that error messages use.
 type NameKind string
 
 // The kinds of names.

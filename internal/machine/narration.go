@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 )
 
-// Narration is what the effect of a step says about itself, with the functions of package story.
+// Narration collects what an effect reports about one step by calling story.Say, story.Send and so on.
 type Narration struct {
 	Clauses  []Clause
 	Messages []Message
@@ -23,14 +23,14 @@ type Narration struct {
 type Clause struct {
 	Lane     string   `json:"lane"`
 	Text     string   `json:"text"`
-	Location Location `json:"location,omitzero"`  // of the branch that says it
-	Function string   `json:"function,omitempty"` // that has this branch; "" for a function literal
+	Location Location `json:"location,omitzero"`  // where the effect calls story.Say
+	Function string   `json:"function,omitempty"` // the function with that call; "" for a function literal
 }
 
-// Message is sent, received or lost by a step. Its text identifies it.
+// Message records that a step sends, receives or loses a message. The text identifies the message.
 type Message struct {
 	Text string
-	Lane string // of the preceding clause, or "" if there is none
+	Lane string // the lane of the preceding clause, or "" if there is none
 	To   string // the lane that it is sent to, or "" if the step receives or loses it
 	Lost bool
 }
@@ -41,15 +41,16 @@ type FaultyBranch struct {
 	Location Location `json:"location,omitzero"`
 }
 
-// narrations has those in progress. An effect finds its own by the address of its state, so searches
-// and other narrations may run at the same time. Writers replace the list, and hold narrationsLock.
+// narrations lists the narrations in progress. An effect finds its own narration by the address of its state, so
+// searches and other narrations may run at the same time. Writers hold narrationsLock and replace the whole list.
 var (
 	narrations     atomic.Pointer[[]*Narration]
 	narrationsLock sync.Mutex
 )
 
-// Narrating is the number of narrations in progress. An effect reads only this during a search. It is
-// accessed atomically, but is no atomic.Int32: a method call would keep story.Say from being inlined.
+// Narrating is the number of narrations in progress. During a search, story.Say only reads this counter and returns.
+// The counter is accessed atomically, but is not an atomic.Int32, because a method call would keep story.Say from being
+// inlined.
 var Narrating int32
 
 // NarrationAt returns the narration in progress whose state contains the address, or nil.
@@ -81,9 +82,10 @@ func setNarrating(n *Narration, inProgress bool) {
 	atomic.StoreInt32(&Narrating, int32(len(all)))
 }
 
-// Narrate repeats the effect of the step from s to t, and returns what it says. If the effect panics, Narrate
-// returns the spec error and an empty narration. The narration is also empty if the effect does not lead to t, since
-// it would describe another step. After a failed assertion, it has what was said until then.
+// Narrate runs the effect of the step from s to t again, and returns what the effect reports through package story. If
+// the effect panics, Narrate returns the spec error and an empty narration. The narration is also empty if the effect
+// does not lead to t, since it would describe another step. If the effect fails an assertion, the narration contains
+// what was reported before the assertion.
 func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, evalErr *EvalError) {
 	action, at := m.Locate(by)
 	n := &Narration{state: m.Clone(s)}
@@ -104,8 +106,8 @@ func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, evalErr *EvalE
 	return *n, nil
 }
 
-// LaneOf returns the lane of a value with the given type and text. An identifier without a String method gets the name
-// of its type, as in "client 0".
+// LaneOf returns the lane name for a value of type t that prints as text. Usually that is the text itself. For a named
+// integer type without a String method, the type name is prepended, as in "client 0".
 func LaneOf(t reflect.Type, text string) string {
 	if t != nil && IsInteger(t) && t.PkgPath() != "" && !t.Implements(stringer) {
 		return strings.ToLower(t.Name()) + " " + text
@@ -113,8 +115,9 @@ func LaneOf(t reflect.Type, text string) string {
 	return text
 }
 
-// Lane returns the lane of a value of the parameter. It is the same for all parameters of a type that names its values,
-// so that from=B and to=B are one node. Other values, such as plain numbers, get the name of the parameter.
+// Lane returns the lane name for one value of the parameter. If the values are strings, have a String method or have a
+// named integer type, the lane does not depend on the parameter, so from=B and to=B share a lane. For other values,
+// such as plain numbers, the parameter name is prepended.
 func (d *Domain) Lane(value string) string {
 	t := d.Typed.Type().Elem()
 	if lane := LaneOf(t, value); lane != value || t.Implements(stringer) || t.Kind() == reflect.String {

@@ -13,7 +13,7 @@ func (w *Worker) Normalize(state []byte) (evalErr *EvalError) {
 	}
 	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallView, 0)
-	w.load(state) // stays as it is, for Calling
+	w.load(state) // w.from stays unmodified, so that Calling can report it
 	copyWords(w.next, w.from)
 	view(StatePtr(&w.next[0]))
 	w.call.end()
@@ -34,13 +34,14 @@ func (m *Machine) Normal(state []byte) (normal []byte) {
 	return normal
 }
 
-// BehaviourThrough returns a lasso whose states have the given normal forms. The last one equals that at the index
-// loop. Each step has the first label that fits, unless fairness needs another.
+// BehaviourThrough turns a lasso of normal forms, as a search finds it, into a lasso of reachable states with these
+// normal forms. The last element of normal must equal normal[loop]. For each step it picks the first label that leads
+// to the right normal form, unless fairness requires a different label.
 //
-// Steps that a search sees as one may differ in what the view hides, and then each counts only for its own fairness
-// conditions. So the result may go around the loop several times.
+// Several steps may lead to the same normal form but to different concrete states. Each of them then counts only for
+// its own fairness conditions, so the result may need to go around the loop several times to be fair.
 //
-// If the view is wrong, the result may end early or be unfair: see [Machine.Verify].
+// If the view is unsound, the result may end early or be unfair; see [Machine.Verify].
 func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	e := m.NewEvaluator(nil)
 	first := slices.IndexFunc(m.Init, func(s []byte) bool { return bytes.Equal(m.Normal(s), normal[0]) })
@@ -55,7 +56,8 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	for before := MaxConditions + 1; complete && m.Spec.View != nil && loop < b.Steps(); before = len(owed) {
 		states, _ := e.Loop(b) // after a spec error it is empty, and nothing is owed
 		for i := range states {
-			// Other steps may have the same successor only in this round.
+			// If the loop closes only up to the view, count only the step that was taken. Other steps with the same
+			// successor may lead elsewhere in the next iteration.
 			if move := m.InstanceKey(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
 				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other InstanceKey) bool { return other != move })
 			}
@@ -72,8 +74,9 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 	return b
 }
 
-// extend adds to b a step to each of the normal forms, and reports whether there was one each time. It prefers steps
-// that count for one of the owed conditions, which it overwrites.
+// extend appends steps to b that pass through the given normal forms in order. It returns false if some normal form
+// cannot be reached by a step. It prefers steps that satisfy one of the owed fairness conditions, and it modifies the
+// slice owed.
 func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool {
 	m := e.Machine
 	for _, target := range normal {

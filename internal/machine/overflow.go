@@ -6,19 +6,21 @@ import (
 	"slices"
 )
 
-// A counter that grows forever has infinitely many values in the real system. In a spec it wraps around, which closes a
-// loop that the system does not have. Go does not report that, but a counter passes the end of its range first. So each
-// type has a margin: its highest eighth, and for a signed type also its lowest. A state with an integer in its margin
-// is a spec error, unless the field has the tag wrap:"ok".
+// Overflow detection. A counter that grows forever has infinitely many values in the real system. In a spec it wraps
+// around, which creates a loop that the real system does not have. Go does not report the wraparound, but a counter
+// must get close to the end of its range first. So each integer type has a margin: the highest eighth of its range, and
+// for a signed type also the lowest eighth. A state with an integer in its margin is a spec error, unless the field has
+// the tag wrap:"ok".
 
-// integerWord has the highest bit of each integer in one word of a state that must keep out of its margin.
+// integerWord locates the integers in one word of a state that are checked for overflow. The masks unsigned and signed
+// contain the highest bit of each such integer.
 type integerWord struct {
 	word             int
 	unsigned, signed uint64
 }
 
-// add adds an integer in the word, unless it may wrap. It stores the bit instead of shifting it into place, so that it
-// works for any byte order.
+// add adds the integer f to the masks, unless f may wrap. It finds the highest bit by storing a value in a scratch
+// word, not by shifting, so that it works for any byte order.
 func (w *integerWord) add(f Leaf) {
 	if f.mayWrap {
 		return
@@ -34,8 +36,8 @@ func (w *integerWord) add(f Leaf) {
 	}
 }
 
-// inMargin returns the highest bit of each integer in the word x that is in its margin. Such an integer begins with
-// the bits 111, or if it is signed, with 011 or 100.
+// inMargin returns a mask with the highest bit of each integer in the word x that is in its margin. The top three bits
+// of such an integer are 111 if it is unsigned, and 011 or 100 if it is signed.
 func (w integerWord) inMargin(x uint64) uint64 {
 	return w.unsigned&x&(x<<1)&(x<<2) | w.signed&(x^x<<1)&(x^x<<2)
 }
@@ -49,7 +51,8 @@ func (m *Machine) NearOverflow(state []byte) bool {
 	return found != 0
 }
 
-// AnyNearOverflow is the fast path of NearOverflow, for the states at some positions in a batch.
+// AnyNearOverflow reports whether NearOverflow is true for any of the states at the given positions in b. It is faster
+// than calling NearOverflow for each.
 func (m *Machine) AnyNearOverflow(b *Batch, positions []int) bool {
 	var found uint64
 	for _, w := range m.layout.integers {

@@ -1,7 +1,6 @@
 package machine
 
-// Row is a row of boxes in a picture of a state. In all states, the rows of the same part of the
-// system have the same label.
+// Row is a row of boxes in a picture of a state. A row shows one part of the system, and has the same label in all states.
 type Row struct {
 	Label string `json:"label"`
 	Boxes []Box  `json:"boxes"`
@@ -10,8 +9,8 @@ type Row struct {
 // Box is a part of a Row.
 type Box struct {
 	Text string `json:"text"`
-	// Column is the column of the box, so that those in different rows can be compared. If it is 0, the
-	// box follows the columns.
+	// Column aligns the box with the boxes in the same column of other rows. Columns are numbered from 1. A box with
+	// Column 0 is drawn after the numbered columns.
 	Column int   `json:"column,omitempty"`
 	Style  Style `json:"style,omitempty"`
 	// Added and Removed mark the boxes that a step has changed. Only picture.Changes sets them.
@@ -19,13 +18,13 @@ type Box struct {
 	Removed bool `json:"removed,omitempty"`
 }
 
-// Style is the meaning of a box.
+// Style says what a box means, and determines its colour.
 type Style string
 
-// The meanings of boxes.
+// The box styles.
 const (
-	Solid Style = ""     // it is there
-	Open  Style = "open" // it is absent, inactive or overdue
+	Solid Style = ""     // something that is present
+	Open  Style = "open" // something that is absent, inactive or overdue
 	Good  Style = "good"
 	Bad   Style = "bad"
 )

@@ -9,11 +9,11 @@ import (
 	"mc/internal/machine/temporal"
 )
 
-// Refinement compares the steps of a machine with those of an abstract one, which must allow each of them, and each
-// initial state.
+// Refinement checks that a machine implements an abstract machine. Each initial state must map to an abstract initial
+// state, and each step to an abstract step or to stuttering.
 type Refinement struct {
-	Abstract *Machine // without Init
-	// mapping writes the abstract state for s to a, which is zero.
+	Abstract *Machine // its Init field is empty
+	// mapping writes the abstract state for s to a, which must be zeroed.
 	mapping func(s, a StatePtr)
 	finders *sync.Pool
 }
@@ -37,9 +37,12 @@ func NewRefinement(abstract *Spec, mapping func(s, a StatePtr)) (*Refinement, er
 	return &Refinement{m, mapping, findersOf(m)}, nil
 }
 
-// Fairness returns a property for each fairness condition of the abstract machine: its steps are taken again and again,
-// or else they are disabled again and again (weak) or from some state on (strong). The formula has the second
-// alternative, and Step the first.
+// Fairness returns one property per fairness condition of the abstract machine. The property holds for a behaviour in
+// either of two cases:
+//
+//   - The condition's steps are taken infinitely often. Property.Step checks this case.
+//   - They are disabled infinitely often (weak fairness), or from some state on (strong fairness). Property.Formula
+//     checks this case.
 func (r *Refinement) Fairness() (all []Property) {
 	for _, c := range r.Abstract.Conditions() {
 		labels := make([]bool, r.Abstract.Instances)
@@ -60,7 +63,7 @@ func (r *Refinement) Fairness() (all []Property) {
 	return all
 }
 
-// enabled reports whether one of the selected labels changes the abstract state for s.
+// enabled maps s to its abstract state, and reports whether one of the selected labels has a non-stuttering step there.
 func (r *Refinement) enabled(selected []bool, s StatePtr) (enabled bool) {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)
@@ -72,7 +75,7 @@ func (r *Refinement) enabled(selected []bool, s StatePtr) (enabled bool) {
 	return enabled
 }
 
-// takes reports whether the step from s to t changes the abstract state as one of the selected labels does.
+// takes reports whether the step from s to t maps to a non-stuttering abstract step with one of the selected labels.
 func (r *Refinement) takes(selected []bool, s, t StatePtr) bool {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)
@@ -89,8 +92,8 @@ func (r *Refinement) mapTo(s StatePtr, a []byte) {
 	r.Abstract.ClearPadding(Words(a))
 }
 
-// allowsStep reports whether the step from s to t changes nothing in the abstract state or is a step
-// of the abstract machine. It panics with a *EvalError if the abstract machine has one.
+// allowsStep reports whether the step from s to t maps to a step of the abstract machine or to stuttering. It panics
+// with a *EvalError if the abstract machine causes a spec error.
 func (r *Refinement) allowsStep(s, t StatePtr) bool {
 	f := r.finders.Get().(*stepFinder)
 	r.mapTo(s, f.from)

@@ -8,7 +8,7 @@ import (
 
 var stringer = reflect.TypeFor[fmt.Stringer]()
 
-// Text is like [TextOf] for any value.
+// Text returns a value as traces print it; see [TextOf].
 func Text(value any) string {
 	if value == nil {
 		return "nil"
@@ -42,8 +42,9 @@ func TextOf(v reflect.Value) string {
 	return Escape(fmt.Sprint(v.Interface()))
 }
 
-// appendFields appends the fields of v, which is a struct of the type outer, or is embedded in one under
-// the given path. Embedded fields have their path only if their name alone is ambiguous.
+// appendFields appends "name: value" to fields for each visible field of the struct v. v is either of the type outer,
+// or embedded in that type at the given path. A field of an embedded struct is prefixed with its path only if its name
+// alone is ambiguous.
 func appendFields(fields []string, outer reflect.Type, path string, v reflect.Value) []string {
 	for f, field := range v.Fields() {
 		switch {

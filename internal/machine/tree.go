@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Search is a breadth-first search from the states that t has at first. It adds the successors of each state to t,
-// and then yields the state. It goes on after a spec error.
+// Search runs a breadth-first search from the states that are already in t. For each state, it adds the successors to t
+// and then yields a Visit. It continues after a spec error.
 //
 // Search is only for small state spaces: it has no limits, and hangs if a function of the spec hangs. Use package
 // checker for larger ones.
@@ -30,14 +30,14 @@ func (w *Worker) Search(t *Tree) iter.Seq[*Visit] {
 type Visit struct {
 	At           int // the number of the state
 	State        []byte
-	InConstraint bool       // whether it is within the bound
-	EvalError    *EvalError // of the bound or of a step
-	Steps        *Batch     // including those that change nothing
+	InConstraint bool       // whether the state is within the state constraint
+	EvalError    *EvalError // a spec error in the constraint or in a step
+	Steps        *Batch     // the steps from the state, including stuttering steps
 	To           []int      // the number of the state after each step
 }
 
-// Successors replaces the contents of out by the successors of a state. If the state is not within the bound, or there
-// is a spec error, out is empty.
+// Successors replaces the contents of out with the successors of a state. If the state is outside the constraint, or
+// there is a spec error, out is empty.
 func (w *Worker) Successors(state []byte, out *Batch) (within bool, evalErr *EvalError) {
 	out.Truncate(0)
 	within, evalErr = w.InConstraint(state)
@@ -47,8 +47,8 @@ func (w *Worker) Successors(state []byte, out *Batch) (within bool, evalErr *Eva
 	return true, w.Expand(state, out)
 }
 
-// Only returns a copy of m in which the actions that keep rejects are excluded. The labels stay the same. The copy
-// has no symmetry, since the remaining actions may lack it.
+// Only returns a copy of m that disables every action for which keep returns false. The labels stay the same. The copy
+// declares no symmetry, since the remaining actions may not be symmetric.
 func (m *Machine) Only(keep func(action string) bool) *Machine {
 	n := *m
 	n.Symmetry, n.Actions = nil, slices.Clone(m.Actions)
@@ -58,7 +58,8 @@ func (m *Machine) Only(keep func(action string) bool) *Machine {
 	return &n
 }
 
-// Tree is a set of states, numbered in the order in which they were added. It knows the first step to each one.
+// Tree is a set of states, numbered in the order in which they were added. For each state, it records the step by which
+// the state was first reached.
 type Tree struct {
 	states Batch
 	from   []int
@@ -66,7 +67,7 @@ type Tree struct {
 	key    func(state []byte) []byte // the state itself, or its normal form
 }
 
-// noParent is the state from which a root of a Tree was reached.
+// noParent is the parent index of a root in a Tree.
 const noParent = -1
 
 // NewTree returns a tree with the given states as its roots.
@@ -74,7 +75,8 @@ func (m *Machine) NewTree(roots ...[]byte) *Tree {
 	return m.newTree(roots, func(state []byte) []byte { return state })
 }
 
-// NewViewTree returns a tree with the initial states that keeps only the first of the states with the same normal form.
+// NewViewTree returns a tree whose roots are the initial states. It treats states with the same normal form as equal,
+// and keeps only the first one added.
 func (m *Machine) NewViewTree() *Tree { return m.newTree(m.Init, m.Normal) }
 
 func (m *Machine) newTree(roots [][]byte, key func([]byte) []byte) *Tree {

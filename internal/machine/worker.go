@@ -23,8 +23,8 @@ type Worker struct {
 // Expansion collects the successors of a state. The actions of a spec write to it.
 type Expansion struct {
 	From StatePtr // the state; read-only
-	// Instance is where an action stores the label of the instance that it evaluates
-	// next. This is no method, since it would not be inlined in the package of a spec.
+	// Instance points to where an action stores the label of the instance that it is about to evaluate. It is a pointer
+	// and not a setter method, because a method would not be inlined in the spec's package.
 	Instance *Label
 
 	// Labels and States are the memory of the batch that receives the successors. Count is
@@ -75,21 +75,21 @@ func (w *Worker) Expand(state []byte, out *Batch) *EvalError {
 		if w.expansion.Count < len(w.expansion.Labels) {
 			return evalErr
 		}
-		// The batch was full. For speed, an action does not test for room, but panics, which looks like a spec error.
-		// Try again with more room: a real spec error occurs again.
+		// The batch was full. For speed, actions do not check the capacity. They panic instead, which looks like a spec
+		// error. Grow the batch and try again: a real spec error will occur again.
 		out.grow()
 	}
 }
 
-// expand is Expand without growing out: it returns a spec error if the room runs out. Its parts are in one function because
-// it runs for every state of a search.
+// expand does the work of Expand but never grows out. If out fills up, it returns a spec error. It is not split into
+// smaller functions because it runs for every state of a search.
 func (w *Worker) expand(state []byte, out *Batch) (evalErr *EvalError) {
 	defer w.recoverEvalError(&evalErr)
 	first := out.Len()
 	x := &w.expansion
 	w.call.begin(CallStep, 0)
 	w.load(state)
-	// The actions write successors and labels directly into the free room of out, and count them in x.Count.
+	// The actions write successors and labels directly into the spare capacity of out, and count them in x.Count.
 	x.Labels, x.States, x.Count = out.Labels[:cap(out.Labels)], firstWord(out.words), first
 	for i := range w.actions {
 		a := &w.actions[i]
@@ -108,8 +108,8 @@ func (w *Worker) expand(state []byte, out *Batch) (evalErr *EvalError) {
 	return nil
 }
 
-// findWriter returns the spec error for an expansion that has changed its state. It evaluates the guards one by one, to
-// name the first one that writes.
+// findWriter is called after an expansion has modified its source state, and returns the spec error for that. It
+// evaluates the guards one by one, so that it can name the first guard that writes.
 func (w *Worker) findWriter(state []byte) *EvalError {
 	for _, a := range w.Machine.Actions {
 		if a.Excluded {
@@ -135,7 +135,7 @@ type Blocker struct {
 	Reason string // a clause, such as "its guard is false"
 }
 
-// The reasons.
+// The possible blockers.
 var (
 	guardFalse     = &Blocker{Reason: "its guard is false"}
 	actionExcluded = &Blocker{Reason: "it is excluded by the settings"}
@@ -163,8 +163,7 @@ func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, ev
 	return Bytes(w.step), nil, nil
 }
 
-// InConstraint reports whether state is within the spec's bound. Only such states have
-// successors.
+// InConstraint reports whether state satisfies the spec's state constraint. Only such states are expanded.
 func (w *Worker) InConstraint(state []byte) (bool, *EvalError) {
 	return w.evaluate(CallConstraint, w.Machine.Spec.Constraint, true, state)
 }
@@ -174,7 +173,7 @@ func (w *Worker) Terminal(state []byte) (bool, *EvalError) {
 	return w.evaluate(CallTerminal, w.Machine.Spec.Terminal, false, state)
 }
 
-// evaluate evaluates a predicate of the spec, or returns missing if f is nil.
+// evaluate calls the spec's predicate f on state. If f is nil, it returns the default value missing.
 func (w *Worker) evaluate(kind CallKind, f func(StatePtr) bool, missing bool, state []byte) (yes bool, evalErr *EvalError) {
 	if f == nil {
 		return missing, nil
@@ -198,7 +197,7 @@ func (w *Worker) writeEvalError(kind CallKind, property int, state []byte) *Eval
 // CheckState evaluates invariants and witnesses in state. It returns the position in properties of the first one
 // that is a violated invariant or a reached witness, or -1.
 func (w *Worker) CheckState(state []byte, properties []int) (found int, evalErr *EvalError) {
-	found = -1 // also when a property panics
+	found = -1 // the result if a property panics
 	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	w.load(state)
@@ -219,8 +218,9 @@ func (w *Worker) CheckState(state []byte, properties []int) (found int, evalErr 
 	return found, nil
 }
 
-// SkipPassingStates is the fast path of [Worker.CheckState]. It drops positions in b from the front of states, so that
-// rest begins with the first state that may violate a property, reach a witness or cause a spec error.
+// SkipPassingStates is a fast filter to run before [Worker.CheckState]. states lists positions in b. It skips the
+// leading states that pass all properties, and returns the rest of the list. The first state in rest may violate a
+// property, satisfy a witness or cause a spec error.
 func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []int) {
 	var evalErr *EvalError // ignored: after a panic, rest begins with the state that caused it
 	defer w.recoverEvalError(&evalErr)
@@ -248,7 +248,7 @@ func (w *Worker) SkipPassingStates(b *Batch, states, properties []int) (rest []i
 // CheckStep evaluates step invariants on the step between two states. It returns the position in properties of the
 // first one that is violated, or -1.
 func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, evalErr *EvalError) {
-	found = -1 // also when a property panics
+	found = -1 // the result if a property panics
 	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
 	w.load(from)
@@ -269,10 +269,11 @@ func (w *Worker) CheckStep(from, to []byte, properties []int) (found int, evalEr
 	return found, nil
 }
 
-// SkipPassingSteps is the fast path of [Worker.CheckStep], for the steps to the positions first to end-1 in b. It
-// returns a position before which all steps pass.
+// SkipPassingSteps is a fast filter to run before [Worker.CheckStep]. It checks the steps from the state "from" to the
+// successors at positions first to end-1 in b. All steps before the returned position pass. The caller must check the
+// remaining steps.
 func (w *Worker) SkipPassingSteps(from []byte, b *Batch, first, end int, properties []int) (passed int) {
-	passed = first         // also when a property panics or writes
+	passed = first         // the result if a property panics or writes
 	var evalErr *EvalError // ignored: CheckStep finds it again
 	defer w.recoverEvalError(&evalErr)
 	w.call.begin(CallProperty, 0)
@@ -299,8 +300,8 @@ steps:
 	return passed
 }
 
-// Values evaluates the predicates of a property in a state. With a Monitor, bit i is its i-th predicate. Otherwise
-// bit 0 is Property.P, and bit 1 is Property.Q.
+// Values evaluates the predicates of a property in a state, and returns the results as a bit mask. If the property has
+// a Monitor, bit i is the monitor's i-th predicate. Otherwise bit 0 is Property.P, and bit 1 is Property.Q.
 func (w *Worker) Values(property int, state []byte) (v temporal.Values, evalErr *EvalError) {
 	p := &w.Machine.Properties[property]
 	defer w.recoverEvalError(&evalErr)
@@ -343,8 +344,9 @@ func (w *Worker) recoverEvalError(evalErr **EvalError) {
 	w.call.end()
 }
 
-// Protect calls f, which calls the spec's code about a state and must not use w. A panic becomes a spec error,
-// and [Worker.Calling] reports the call while it runs. The index is a label or property, as in [Call].
+// Protect runs f, which calls the spec's code on the given state, and turns a panic into a spec error. While f runs,
+// [Worker.Calling] reports the call, so that a hang can be detected. f must not use w. index is a label or a property
+// index, as in [Call].
 func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (evalErr *EvalError) {
 	defer w.recoverEvalError(&evalErr)
 	w.call.begin(kind, index)
@@ -354,8 +356,8 @@ func (w *Worker) Protect(kind CallKind, index int, state []byte, f func()) (eval
 	return nil
 }
 
-// ReportProgress changes the result of [Worker.Progress] from within [Worker.Protect], so that many
-// short calls of the spec's code are not taken for one that hangs.
+// ReportProgress changes the result of [Worker.Progress]. Call it from the function passed to [Worker.Protect] if that
+// function makes many short calls into the spec, so that they are not mistaken for one call that hangs.
 func (w *Worker) ReportProgress() {
 	w.call.turn += 2 // stays odd, which means that a call is running
 }

@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hugeBytes is the size from which huge pages are requested. Random access to a table
-// then causes fewer TLB misses, and filling it causes fewer page spec errors.
+// hugeBytes is the smallest allocation for which huge pages are requested. Random access to a table then causes fewer
+// TLB misses, and filling it causes fewer page faults.
 const hugeBytes = 1 << 22
 
-// spare holds released words for reuse by number of words. In a small search, getting
-// memory from the system takes longer than the search itself.
+// spare holds released slices for reuse, keyed by their length in words. In a small search, getting memory from the
+// system takes longer than the search itself.
 var spare = struct {
 	sync.Mutex
 	words map[int][][]uint64
@@ -41,8 +41,7 @@ func reuse(n int) []uint64 {
 	return w
 }
 
-// keepForReuse adds released words to the spare ones, unless they are too large or there are enough. It reports whether
-// it did.
+// keepForReuse adds w to spare, and reports whether it did. It does not if w is too large or spare is full.
 func keepForReuse(w []uint64) bool {
 	bytes := len(w) * WordBytes
 	spare.Lock()
@@ -80,7 +79,7 @@ func Release(w []uint64) {
 	}
 }
 
-// Trim returns the words that Release has kept for reuse to the system.
+// Trim frees the memory that Release has kept for reuse.
 func Trim() {
 	spare.Lock()
 	defer spare.Unlock()

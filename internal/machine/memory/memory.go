@@ -18,8 +18,8 @@ func (e Exhausted) Error() string { return "out of memory: " + e.Err.Error() }
 // Unwrap returns e.Err.
 func (e Exhausted) Unwrap() error { return e.Err }
 
-// Recovered returns the error if r is a recovered Exhausted, and nil if r is nil. It
-// panics with any other value.
+// Recovered converts the result r of recover to an error. It returns r if r is an Exhausted, and nil if r is nil. For
+// any other value, it panics again.
 func Recovered(r any) error {
 	if r == nil {
 		return nil
@@ -31,9 +31,9 @@ func Recovered(r any) error {
 	return out
 }
 
-// Limit caps a memory limit, in bytes, at half of the free address space. 0 means no limit, both in the argument and
-// in the result. Address space is scarce on 32-bit systems and under ulimit -v or -d. The other half is kept for the Go
-// runtime, which ends the process if it finds none.
+// Limit caps a memory limit, in bytes, at half of the free address space. 0 means no limit, both in the argument and in
+// the result. Address space is scarce on 32-bit systems and under ulimit -v or -d. The other half is kept for the Go
+// runtime, which ends the process if it runs out of address space.
 func Limit(bytes int64) int64 {
 	room := addressRoom()
 	if bits.UintSize == 32 {
@@ -90,7 +90,7 @@ func Uint32s(w []uint64) []uint32 {
 	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(w))), len(w)*2)
 }
 
-// Uint64s is the inverse of Halves.
+// Uint64s returns the 32-bit numbers as words, without copying. It is the inverse of Uint32s.
 func Uint64s(h []uint32) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(h))), len(h)/2)
 }

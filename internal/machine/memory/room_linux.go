@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// addressRoom returns the bytes that the resource limits still let the process map.
+// addressRoom returns how many more bytes the process may map under its resource limits.
 func addressRoom() int64 {
 	var all, data unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_AS, &all) != nil || unix.Getrlimit(unix.RLIMIT_DATA, &data) != nil {
@@ -17,7 +17,7 @@ func addressRoom() int64 {
 		return unlimited
 	}
 	var allPages, dataPages, other int64
-	// The first field of statm is the size of all mappings in pages, the sixth that of data and stack.
+	// The first field of statm is the size of all mappings in pages, and the sixth is the size of data plus stack.
 	text, _ := os.ReadFile("/proc/self/statm") // without it, nothing counts as used
 	_, _ = fmt.Sscan(string(text), &allPages, &other, &other, &other, &other, &dataPages)
 	room := func(limit uint64, pages int64) int64 {

@@ -10,7 +10,7 @@ import (
 	"mc/internal/machine/memory"
 )
 
-// Crash is a panic that was passed on to another goroutine.
+// Crash is a recovered panic together with its location, so that another goroutine can raise or report it.
 type Crash struct {
 	Value any
 	Where string // function and line where the panic began
@@ -28,7 +28,8 @@ func Recovered(r any) Crash {
 	var pcs [100]uintptr
 	const ownFrames = 2 // runtime.Callers and Recovered
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(ownFrames, pcs[:])])
-	// A panic begins in the first frame outside the runtime after a gopanic. Older panics come later, so the last wins.
+	// A panic begins in the first non-runtime frame below a gopanic frame. Older panics are further down, so the last
+	// match wins.
 	where, panicked := "an unknown place", false
 	for {
 		f, more := frames.Next()
@@ -48,9 +49,8 @@ func Recovered(r any) Crash {
 // goexit is the panic value of Together if a worker called runtime.Goexit.
 type goexit struct{}
 
-// Together calls work for all workers concurrently. If a worker panics or calls
-// runtime.Goexit, it panics. memory.Exhausted is passed on unchanged, since searches
-// handle it.
+// Together calls work for all workers concurrently, and waits for them. If a call panics or calls runtime.Goexit,
+// Together panics. A memory.Exhausted panic is propagated unchanged, since searches handle it.
 func Together[W any](workers []W, work func(W)) {
 	if len(workers) == 1 { // no goroutine is needed, and a panic reaches the caller directly
 		work(workers[0])
@@ -83,7 +83,7 @@ func Together[W any](workers []W, work func(W)) {
 	}
 }
 
-// Each calls visit for 0 to n-1. It distributes the calls over the workers, which run as in Together.
+// Each calls visit for each i from 0 to n-1. It distributes the calls over the workers, which run as in Together.
 func Each[W any](workers []W, n int, visit func(w W, i int)) {
 	var next atomic.Int64
 	Together(workers, func(w W) {

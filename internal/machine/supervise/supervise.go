@@ -11,11 +11,11 @@ import (
 	"mc/internal/machine"
 )
 
-// Run calls search on a new goroutine, waits for it, and returns nil if it returns. If a call of the spec's code takes
-// longer than the timeout or ends its goroutine, Run returns the spec error of that call; search may then still be running.
-// A timeout of 0 means none. If search panics, Run panics with a Crash.
+// Run calls search on a new goroutine and waits for it. It returns nil if search returns normally. If a call into the
+// spec's code takes longer than timeout or ends its goroutine, Run returns a spec error for that call; search may then
+// still be running. A timeout of 0 means no limit. If search panics, Run panics with a Crash.
 //
-// The workers must include all that search uses.
+// workers must include every worker that search uses.
 func Run(m *machine.Machine, workers []*machine.Worker, timeout time.Duration, search func()) *machine.EvalError {
 	done := make(chan struct{})
 	var panicked any
@@ -58,7 +58,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	interval := max(timeout/pollsPerTimeout, time.Millisecond)
 	interval = min(interval, timeout)
 	tick := time.Tick(interval)                // never delivers if the timeout is 0, which means no limit
-	lastNumber := make([]uint64, len(workers)) // of each worker, at the last poll
+	lastNumber := make([]uint64, len(workers)) // each worker's Progress number at the last poll
 	// The duration of a call is counted in polls. So time in which the whole process was stopped does not count.
 	waited := make([]time.Duration, len(workers))
 	for {
@@ -83,7 +83,7 @@ func waitForEndlessCall(workers []*machine.Worker, timeout time.Duration, done <
 	}
 }
 
-// evalErrorOf returns the spec error for a call that did not return. Its text names the state, after the prefix.
+// evalErrorOf returns the spec error for a call that did not return. Its text is prefix followed by the state of the call.
 func evalErrorOf(m *machine.Machine, call *machine.Call, kind machine.EvalErrorKind, prefix string) *machine.EvalError {
 	return &machine.EvalError{
 		Kind: kind, Where: where(m, call), What: prefix + "in the state " + fieldsText(m, call.State),
@@ -121,8 +121,8 @@ func fieldsText(m *machine.Machine, state []byte) string {
 	return strings.Join(parts, ", ")
 }
 
-// WithGrace returns a context that ends the given time after ctx, with the same cause.
-// The caller calls release when it no longer needs it.
+// WithGrace returns a context that is cancelled a grace period after ctx is, with the same cause. The argument "by" is
+// the length of that period. Call release when the context is no longer needed.
 func WithGrace(ctx context.Context, by time.Duration) (_ context.Context, release func() bool) {
 	late, cancel := context.WithCancelCause(context.Background())
 	return late, context.AfterFunc(ctx, func() { time.AfterFunc(by, func() { cancel(context.Cause(ctx)) }) })
