@@ -61,7 +61,7 @@ func steps(text string) (all []string) {
 	return all
 }
 
-// TestAdapterError takes steps on changed machines.
+// TestAdapterError follows a trace on machines that have changed since the trace was made.
 func TestAdapterError(t *testing.T) {
 	plain := func(*model.Spec[jar]) {}
 	for _, c := range []struct {
@@ -69,7 +69,7 @@ func TestAdapterError(t *testing.T) {
 		from       int // initial state
 		change     func(*model.Spec[jar])
 		steps      int    // number of matching steps
-		want       string // the misfit; empty if the trace matches
+		want       string // the expected error; empty if the trace matches
 	}{
 		{name: "fits", take: "Add by=2; Empty", change: plain, steps: 2},
 		{name: "no step", change: plain, steps: 0},

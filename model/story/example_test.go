@@ -9,7 +9,7 @@ import (
 	"mc/model/story"
 )
 
-// What an effect says replaces the name of its action in a counterexample.
+// In a counterexample, the sentence from Say replaces the name of the action.
 func Example() {
 	type tank struct{ Litres uint8 }
 	spec := model.Define("tank", "", func(*model.Config) *model.Spec[tank] {
