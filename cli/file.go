@@ -16,7 +16,8 @@ type outputFile struct {
 	stream *os.File // open if the file is a device, pipe or standard stream, which cannot be replaced
 }
 
-// newOutputFile returns the file of a flag, after checking that it can be written, so that no search is wasted.
+// newOutputFile returns the output file that a flag names, after checking that it can be written, so that no search is
+// wasted.
 func newOutputFile(flag, path string) (*outputFile, error) {
 	if path == "" {
 		return nil, fmt.Errorf("%s: want a file name", flag)
@@ -39,14 +40,14 @@ func (f *outputFile) replaces(other *outputFile) bool {
 	return other != nil && f.stream == nil && f.absolutePath() == other.absolutePath()
 }
 
-// absolutePath returns the path without symbolic links, also if only its directory exists.
+// absolutePath returns the path without symbolic links, even if only its directory exists.
 func (f *outputFile) absolutePath() string {
 	dir, _ := filepath.Abs(filepath.Dir(f.path)) // probe has found it
 	return filepath.Join(resolveLinks(dir), filepath.Base(f.path))
 }
 
-// probe returns the error that writing the file would have, without changing it. If the file is a stream, such as a
-// pipe, probe keeps it open in f.stream.
+// probe returns the error that writing the file would cause, without changing the file. If the file is a stream, such
+// as a pipe, probe keeps it open in f.stream.
 func (f *outputFile) probe() error {
 	existing, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0)
 	switch {
@@ -66,7 +67,7 @@ func (f *outputFile) probe() error {
 	return cmp.Or(temporary.Close(), os.Remove(temporary.Name()))
 }
 
-// isStream reports whether f must be written directly instead of being replaced by a new file. That is so for a pipe or
+// isStream reports whether f must be written directly instead of being replaced by a new file. That is true for a pipe or
 // a device, and for a file to which standard output or standard error is redirected.
 func isStream(f *os.File) bool {
 	info, err := f.Stat()

@@ -28,7 +28,7 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	return write(w, b.String())
 }
 
-// annotation returns the workflow command "::severity properties::message" for a test with some details.
+// annotation returns the workflow command "::severity properties::message" for a test with the given details.
 func (t *junitCase) annotation(details string) string {
 	severity := "warning"
 	if t.Failure != nil || t.Error != nil && t.Error.Type == "spec error" {

@@ -6,7 +6,7 @@ import (
 )
 
 // isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
-// applies only up to a bound.
+// applies only within the constraint.
 func isQualified(r *result.Result) bool { return r.Vacuous || assumption(r) != "" || r.Pruned > 0 }
 
 // assumption returns the reductions that a verdict rests on although they were only sampled, or "".

@@ -1,4 +1,4 @@
-// Command mc-cluster is mc with the command worker: see package cluster.
+// Command mc-cluster is mc with the worker command: see package cluster.
 package main
 
 import (

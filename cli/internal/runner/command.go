@@ -20,7 +20,7 @@ import (
 // which installs nothing.
 var Name, Program = programNames(os.Args[0])
 
-// goRunFolder matches the folders in which go run keeps a program: a temporary one, or one in the build cache.
+// goRunFolder matches the directories in which go run keeps a program: a temporary directory, or the build cache.
 var goRunFolder = regexp.MustCompile(`(go-build\d+/b\d+/exe|/[0-9a-f]{64}-d)$`)
 
 func programNames(file string) (name, program string) {

@@ -11,7 +11,7 @@ import (
 	"mc/model/story"
 )
 
-// A known bug that names something that its spec lacks would silently select fewer checks, so it is a spec error.
+// If a known bug named something that its spec lacks, fewer checks would silently be selected. So that is a spec error.
 
 // validateBugs returns an error for the first known bug that is declared twice, is incomplete, or names an unknown scenario.
 func validateBugs(e *model.Definition) error {

@@ -9,8 +9,8 @@ import (
 	"unicode/utf16"
 )
 
-// JSON returns v as compact JSON. Nil slices and maps are written as empty ones, since readers can
-// loop over these, but not over null. It panics if package encoding/json does not support v.
+// JSON returns v as compact JSON. Nil slices and maps are written as empty ones, since readers can loop over an empty
+// list, but not over null. It panics if package encoding/json does not support v.
 func JSON(v any) []byte {
 	text, err := json.Marshal(withoutNilLists(reflect.ValueOf(v)).Interface())
 	if err != nil {

@@ -30,7 +30,8 @@ func Reflow(s string, width int) []string {
 // The first line has at most firstWidth columns, and the others at most width. A line keeps the spaces at which it was
 // broken, which do not count, so the concatenation of the lines is s.
 //
-// It prefers to break after the given separators, the earlier the more. Each must end with a space.
+// It prefers to break after the given separators; earlier separators in the list take precedence. Each must end with a
+// space.
 func Break(s string, firstWidth, width int, separators ...string) (lines []string) {
 	for room := firstWidth; ; room = width {
 		end := fittingBytes(s, room)
@@ -45,7 +46,7 @@ func Break(s string, firstWidth, width int, separators ...string) (lines []strin
 	}
 }
 
-// breakPoint returns where to end the first line of s, which has room for some bytes: after the first kind of
+// breakPoint returns where to end the first line of s, given how many bytes fit: after the first kind of
 // separator that fits, or else inside a word, if possible after punctuation or before a capital in camelCase.
 func breakPoint(s string, fitting int, separators []string) int {
 	for _, separator := range separators {
