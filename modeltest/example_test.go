@@ -27,7 +27,7 @@ func Example() {
 	// Output: die-hard allows all 2 events
 }
 
-func ExampleRun() {
+func ExampleVet() {
 	// In a file ending in _test.go:
 	_ = func(t *testing.T) { // func TestSpec(t *testing.T) {
 		modeltest.Vet(t, diehard.Definition)

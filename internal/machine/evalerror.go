@@ -163,9 +163,3 @@ func specFrame() string {
 	}
 	return ""
 }
-
-// BoundError is the reason why a search is incomplete, if the cause is the state constraint or a limit on the depth or
-// the number of states.
-type BoundError string
-
-func (e BoundError) Error() string { return string(e) }

@@ -61,8 +61,8 @@ func steps(text string) (all []string) {
 	return all
 }
 
-// TestAdapterError follows a trace on machines that have changed since the trace was made.
-func TestAdapterError(t *testing.T) {
+// TestStepError follows a trace on machines that have changed since the trace was made.
+func TestStepError(t *testing.T) {
 	plain := func(*model.Spec[jar]) {}
 	for _, c := range []struct {
 		name, take string

@@ -34,7 +34,7 @@ func validateBugs(e *model.Definition) error {
 		}
 		for _, scenarios := range b.Breaks {
 			if i := slices.IndexFunc(scenarios, func(name string) bool { return !slices.Contains(defaults, name) }); i >= 0 {
-				return bugError(e, b, "Breaks: %s is no default scenario", scenarios[i])
+				return bugError(e, b, "Breaks: %s is not a default scenario", scenarios[i])
 			}
 		}
 	}
