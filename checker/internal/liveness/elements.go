@@ -13,7 +13,8 @@ import (
 
 var errTooManyElements = fmt.Errorf("fairness for each element needs more than %d conditions", machine.MaxConditions)
 
-// place is a position in a collection from which an action that is fair for each element takes its argument.
+// place is a position in a collection. It is needed for actions that take an element of the collection as their argument,
+// and have a separate fairness condition for each element.
 type place struct {
 	action    *machine.Action
 	arguments [3]int // the index of each parameter's value

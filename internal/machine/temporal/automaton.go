@@ -188,7 +188,8 @@ func (a *Automaton) decide(obligation *term, without, with State) State {
 		return with
 	}
 	x, y := &a.states[without], &a.states[with]
-	d := decision{obligation, without, with, obligation.predicates | x.predicates | y.predicates, obligation.obligations | x.obligations | y.obligations}
+	d := decision{obligation, without, with, obligation.predicates | x.predicates | y.predicates,
+		obligation.obligations | x.obligations | y.obligations}
 	s, known := a.stateOf[d]
 	if !known {
 		s = State(len(a.states))

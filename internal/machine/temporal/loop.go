@@ -37,9 +37,10 @@ func (l *Loop) each(set Obligations) iter.Seq[*term] {
 
 func (l *Loop) suffice(satisfied Obligations) bool { return l.a.Suffice(l.state, satisfied) }
 
-// prune tests each obligation of set that is also in doubtful, and returns set without the ones that the loop does not
-// satisfy. A nested obligation counts as true only if it is still in set. If inPart is true, prune keeps every
-// obligation that some sub-loop might satisfy.
+// prune removes from set the obligations that the loop does not satisfy, and returns the rest. It tests only the
+// obligations in doubtful. If one obligation contains another, the inner one counts as true until it is removed.
+//
+// If inPart is true, prune removes only obligations that no shorter loop through these states could satisfy either.
 func (l *Loop) prune(set, doubtful Obligations, inPart bool) Obligations {
 	for d := range l.each(set & doubtful) {
 		forAll := d.op == always && !inPart
