@@ -29,6 +29,6 @@ func ExampleMain() {
 	//
 	//   4 distinct states, 5 generated, depth 4; complete; no assertion fails
 	//
-	// All 2 checks pass.
+	// No violation.
 	// 0
 }
