@@ -98,7 +98,7 @@ func TestTraces(t *testing.T) {
 		t.Fatalf("%d traces, %v", len(files), err)
 	}
 	right := []string{"002", "005", "007", "018", "025", "031", "038", "045", "048", "049", "051",
-		"053", "056", "067", "075", "076", "080", "087", "092", "095", "098", "100", "101", "102"}
+		"053", "056", "067", "075", "076", "080", "087", "092", "098", "100", "101", "102"}
 	for _, file := range files {
 		log, err := os.ReadFile(file)
 		if err != nil {
@@ -107,8 +107,12 @@ func TestTraces(t *testing.T) {
 		number := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "etcd_"), ".log")
 		got := &verdict{TB: t}
 		modeltest.Accepts(got, register, model.Selection{}, recorded(string(log)))
+		refusal := "register does not allow"
+		if len(log) == 0 { // one of the files is empty
+			refusal = "has no events"
+		}
 		if linearizable := slices.Contains(right, number); linearizable != (got.failure == "") ||
-			!linearizable && !strings.Contains(got.failure, "register does not allow") {
+			!linearizable && !strings.Contains(got.failure, refusal) {
 			t.Errorf("%s: got %q, want linearizable %v", number, got.failure, linearizable)
 		}
 	}

@@ -168,7 +168,7 @@ func TestWithoutGo(t *testing.T) {
 	for line, want := range map[string]string{
 		"--version":                    runtime.Version(),
 		"show install-snapshot --full": "Fairness conditions",
-		"check node-health -o graphs/": "such as " + filepath.Join("graphs", "HDDS-17067"),
+		"check node-health -o graphs/": "dot -Tsvg -O " + filepath.Join("graphs", "HDDS-17067"),
 	} {
 		cmd := exec.Command(mc(t), strings.Fields(line)...)
 		cmd.Dir, cmd.Env = t.TempDir(), []string{"PATH="}
