@@ -20,7 +20,7 @@ func BenchmarkExpand(b *testing.B) {
 		{"node-health", nil}, {"bcsid-map", nil},
 	} {
 		b.Run(c.spec, func(b *testing.B) {
-			m := machineOf(b, entry(b, c.spec), model.Selection{Set: c.set})
+			m := machineOf(b, definition(b, c.spec), model.Selection{Set: c.set})
 			w, batch := m.NewWorker(), m.NewBatch(1024)
 			var states [][]byte // those of a random walk
 			here := m.Init[0]

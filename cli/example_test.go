@@ -11,7 +11,7 @@ import (
 // A program passes its specs to Main, and the result to os.Exit.
 func ExampleMain() {
 	type lamp struct{ On bool }
-	entry := model.Define("lamp", "a lamp with a switch", func(*model.Config) *model.Spec[lamp] {
+	definition := model.Define("lamp", "a lamp with a switch", func(*model.Config) *model.Spec[lamp] {
 		return &model.Spec[lamp]{
 			Init:       []lamp{{}},
 			Actions:    []model.Action[lamp]{model.Do("Toggle", func(s *lamp) { s.On = !s.On })},
@@ -19,7 +19,7 @@ func ExampleMain() {
 		}
 	})
 	os.Args = []string{"lamp", "check", "--color=never"} // as if typed in a shell
-	code := cli.Main([]*model.Definition{entry})
+	code := cli.Main([]*model.Definition{definition})
 	fmt.Println(code)
 	// Output:
 	// lamp

@@ -11,7 +11,7 @@ import (
 type state struct{ N, M uint8 }
 
 // entry makes a counter from 0 to 3 that a test may spoil.
-func entry(spoil func(*model.Spec[state])) *model.Definition {
+func definition(spoil func(*model.Spec[state])) *model.Definition {
 	return model.Define("counter", "", func(*model.Config) *model.Spec[state] {
 		s := &model.Spec[state]{
 			Init: []state{{}},
@@ -86,7 +86,7 @@ func TestProblems(t *testing.T) {
 		}, `Picture: two rows have the label "n"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := reported(t, func(t testing.TB) { Vet(t, entry(c.spoil)) })
+			got := reported(t, func(t testing.TB) { Vet(t, definition(c.spoil)) })
 			if text := got.text.String(); got.failed != (c.want != "") || !strings.Contains(text, c.want) {
 				t.Errorf("got %q, want it to contain %q", text, c.want)
 			}
@@ -97,7 +97,7 @@ func TestProblems(t *testing.T) {
 // TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
 func TestNameSelectsParts(t *testing.T) {
 	for _, fair := range []bool{false, true} {
-		e := entry(func(s *model.Spec[state]) {
+		e := definition(func(s *model.Spec[state]) {
 			up := model.Act("Up", func(s *state) bool { return s.N < 3 }, func(s *state) { s.N++ })
 			abstract := &model.Spec[state]{Init: s.Init, Actions: []model.Action[state]{up.Fair(model.Weak)}}
 			s.Optional = []model.Property[state]{model.Refines("L", abstract, func(s *state) state { return *s })}
@@ -114,7 +114,7 @@ func TestNameSelectsParts(t *testing.T) {
 }
 
 func TestAssertion(t *testing.T) {
-	e := entry(func(s *model.Spec[state]) {
+	e := definition(func(s *model.Spec[state]) {
 		s.Actions[0] = model.Do("Up", func(s *state) { s.N++; model.Assert(s.N < 3, "below three") })
 	})
 	adapter := func(states int) Adapter[*state, state] {

@@ -7,8 +7,8 @@ import (
 	"mc/model"
 )
 
-// TestBound checks that no step is taken outside the constraint, where an effect may fail.
-func TestBound(t *testing.T) {
+// TestConstraint checks that no step is taken outside the constraint, where an effect may fail.
+func TestConstraint(t *testing.T) {
 	type log struct{ Log model.Seq[uint8, [3]uint8] }
 	e := model.Define("log", "a log that grows", func(*model.Config) *model.Spec[log] {
 		return &model.Spec[log]{

@@ -10,7 +10,7 @@ import (
 )
 
 func ExampleSpec() {
-	entry := model.Define("counter", "never counts", func(*model.Config) *model.Spec[S] {
+	definition := model.Define("counter", "never counts", func(*model.Config) *model.Spec[S] {
 		return &model.Spec[S]{
 			Init:            []S{{}},
 			Actions:         []model.Action[S]{model.Act("Count", func(s *S) bool { return s.N == 1 }, func(s *S) { s.N++ })},
@@ -18,7 +18,7 @@ func ExampleSpec() {
 			IgnoreDeadlocks: true,
 		}
 	})
-	for _, d := range vet.Spec(context.Background(), entry, checker.Options{}).Diagnostics {
+	for _, d := range vet.Spec(context.Background(), definition, checker.Options{}).Diagnostics {
 		fmt.Println(d.Text)
 	}
 	// Output: action Count is never enabled in the default scenarios

@@ -104,8 +104,8 @@ func (e *Evaluator) Steps(state []byte) (*Batch, *EvalError) {
 // deadlock reports whether state is a deadlock: it is within the constraint, is not terminal, and has no step to a
 // different state.
 func (e *Evaluator) deadlock(state []byte) (bool, *EvalError) {
-	within, evalErr := e.InConstraint(state)
-	if !within || evalErr != nil {
+	inConstraint, evalErr := e.InConstraint(state)
+	if !inConstraint || evalErr != nil {
 		return false, evalErr
 	}
 	if steps, evalErr := e.Steps(state); steps.Len() > 0 || evalErr != nil {
@@ -125,8 +125,8 @@ func (e *Evaluator) EvalError(state []byte) *EvalError {
 			return evalErr
 		}
 	}
-	within, evalErr := e.InConstraint(state)
-	if !within || evalErr != nil { // a search does not expand a state outside the constraint
+	inConstraint, evalErr := e.InConstraint(state)
+	if !inConstraint || evalErr != nil { // a search does not expand a state outside the constraint
 		return evalErr
 	}
 	steps, evalErr := e.Steps(state)

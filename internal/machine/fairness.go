@@ -50,19 +50,21 @@ type Condition struct {
 }
 
 // Has reports whether the condition covers the instance with the given key.
-func (c *Condition) Has(move InstanceKey) bool {
-	return slices.Contains(c.Labels, move.Label) || slices.Contains(c.InstanceKeys, move)
+func (c *Condition) Has(instance InstanceKey) bool {
+	return slices.Contains(c.Labels, instance.Label) || slices.Contains(c.InstanceKeys, instance)
 }
 
 // Counts reports whether the condition covers any of the given instances.
-func (c *Condition) Counts(moves []InstanceKey) bool { return slices.ContainsFunc(moves, c.Has) }
+func (c *Condition) Counts(instances []InstanceKey) bool {
+	return slices.ContainsFunc(instances, c.Has)
+}
 
 // Conditions returns the machine's fairness conditions in declaration order. Some actions have one condition per
 // element of a collection. The elements are not known in advance, so such conditions are created only for the given
 // instance keys. Pass the keys of all instances that are enabled in the states of interest.
-func (m *Machine) Conditions(moves ...InstanceKey) (all []Condition) {
+func (m *Machine) Conditions(instances ...InstanceKey) (all []Condition) {
 	for _, f := range m.Fairness {
-		all = append(all, m.conditionsOf(f, moves)...)
+		all = append(all, m.conditionsOf(f, instances)...)
 	}
 	return all
 }
@@ -115,15 +117,15 @@ func (m *Machine) ConditionFor(action int, s Strength) Condition {
 
 // conditionsOf returns the conditions of one fairness declaration: a single one, or one for each value of the parameter
 // f.Per.
-func (m *Machine) conditionsOf(f Fairness, moves []InstanceKey) (all []Condition) {
+func (m *Machine) conditionsOf(f Fairness, instances []InstanceKey) (all []Condition) {
 	byValue := slices.ContainsFunc(m.actionsOf(&f), f.byElement)
 	operator := "WF" // as in TLA+
 	if f.Strength == Strong {
 		operator = "SF"
 	}
 	index := map[any]int{} // into all, by the result of keyOf
-	conditionOf := func(move InstanceKey) *Condition {
-		key, name := m.keyOf(&f, move, byValue)
+	conditionOf := func(instance InstanceKey) *Condition {
+		key, name := m.keyOf(&f, instance, byValue)
 		if _, known := index[key]; !known {
 			index[key] = len(all)
 			all = append(all, Condition{Name: operator + "(" + name + ")", Subject: name, Strength: f.Strength})
@@ -138,10 +140,10 @@ func (m *Machine) conditionsOf(f Fairness, moves []InstanceKey) (all []Condition
 				c.Labels = append(c.Labels, l)
 				continue
 			}
-			for _, move := range moves {
-				if move.Label == l {
-					c := conditionOf(move)
-					c.InstanceKeys = append(c.InstanceKeys, move)
+			for _, instance := range instances {
+				if instance.Label == l {
+					c := conditionOf(instance)
+					c.InstanceKeys = append(c.InstanceKeys, instance)
 				}
 			}
 		}
@@ -151,18 +153,18 @@ func (m *Machine) conditionsOf(f Fairness, moves []InstanceKey) (all []Condition
 
 // keyOf determines which of f's conditions covers the given instance. It returns a map key for that condition, and the
 // condition's Subject. byValue must be true if f.Per ranges over the elements of a collection.
-func (m *Machine) keyOf(f *Fairness, move InstanceKey, byValue bool) (key any, subject string) {
-	in := m.InstanceOf(move)
+func (m *Machine) keyOf(f *Fairness, instance InstanceKey, byValue bool) (key any, subject string) {
+	in := m.InstanceOf(instance)
 	switch f.Per {
 	case "": // all instances share one condition
 		return nil, f.Name
 	case PerInstance:
-		return move, in.String()
+		return instance, in.String()
 	}
 	per := slices.IndexFunc(in.Args, func(a Arg) bool { return a.Name == f.Per })
 	subject = fmt.Sprintf("%s, %s=%s", f.Name, f.Per, in.Args[per].Value)
 	if byValue { // different elements may print alike, so the key is the element itself
-		return m.Argument(move, per), subject
+		return m.Argument(instance, per), subject
 	}
 	return subject, subject
 }

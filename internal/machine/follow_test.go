@@ -90,10 +90,10 @@ func TestStepError(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := jarMachine(t, c.change)
-			b, misfit := m.Follow(m.Init[c.from], steps(c.take))
+			b, stepErr := m.Follow(m.Init[c.from], steps(c.take))
 			got := ""
-			if misfit != nil {
-				got, _, _ = strings.Cut(misfit.Error(), " at ")
+			if stepErr != nil {
+				got, _, _ = strings.Cut(stepErr.Error(), " at ")
 			}
 			if got != c.want || len(b.States)-1 != c.steps {
 				t.Errorf("got %d steps, %q, want %d steps, %q", len(b.States)-1, got, c.steps, c.want)
@@ -159,9 +159,9 @@ func TestShows(t *testing.T) {
 				c.change = func(*model.Spec[jar]) {}
 			}
 			m := jarMachine(t, c.change)
-			b, misfit := m.Follow(m.Init[c.from], steps(c.take))
-			if misfit != nil {
-				t.Fatal(misfit)
+			b, stepErr := m.Follow(m.Init[c.from], steps(c.take))
+			if stepErr != nil {
+				t.Fatal(stepErr)
 			}
 			b.Loop = c.loop
 			goal := machine.Goal{EvalErrorGoal: c.property == ""}
@@ -228,7 +228,7 @@ func TestFollowSaved(t *testing.T) {
 	if got, want := saved.Steps[1].Fields[0], (result.Field{Name: "V", Value: "x\uFFFD"}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if _, misfit := m.Follow(m.Init[0], []string{saved.Steps[1].Instance.String()}); misfit != nil {
-		t.Errorf("the saved trace does not fit: %v", misfit)
+	if _, stepErr := m.Follow(m.Init[0], []string{saved.Steps[1].Instance.String()}); stepErr != nil {
+		t.Errorf("the saved trace does not fit: %v", stepErr)
 	}
 }

@@ -58,8 +58,8 @@ func (m *Machine) BehaviourThrough(normal [][]byte, loop int) *Behaviour {
 		for i := range states {
 			// If the loop closes only up to the view, count only the step that was taken. Other steps with the same
 			// successor may lead elsewhere in the next iteration.
-			if move := m.InstanceKey(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
-				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other InstanceKey) bool { return other != move })
+			if key := m.InstanceKey(b.States[loop+i], b.Labels[loop+i]); b.LoopsUpToView() {
+				states[i].Taken = slices.DeleteFunc(states[i].Taken, func(other InstanceKey) bool { return other != key })
 			}
 		}
 		owed = slices.DeleteFunc(m.ConditionsOn(states), func(c Condition) bool { return len(states) == 0 || c.satisfiedBy(states) })
@@ -88,9 +88,9 @@ func (e *Evaluator) extend(b *Behaviour, normal [][]byte, owed []Condition) bool
 			if !bytes.Equal(m.Normal(steps.State(i)), target) {
 				continue
 			}
-			move, stutters := m.InstanceKey(from, l), bytes.Equal(steps.State(i), from)
-			if !stutters && slices.ContainsFunc(owed, func(c Condition) bool { return c.Has(move) }) {
-				best, owed = i, slices.DeleteFunc(owed, func(c Condition) bool { return c.Has(move) })
+			key, stutters := m.InstanceKey(from, l), bytes.Equal(steps.State(i), from)
+			if !stutters && slices.ContainsFunc(owed, func(c Condition) bool { return c.Has(key) }) {
+				best, owed = i, slices.DeleteFunc(owed, func(c Condition) bool { return c.Has(key) })
 				break
 			}
 			if best < 0 {

@@ -38,10 +38,10 @@ type Visit struct {
 
 // Successors replaces the contents of out with the successors of a state. If the state is outside the constraint, or
 // there is a spec error, out is empty.
-func (w *Worker) Successors(state []byte, out *Batch) (within bool, evalErr *EvalError) {
+func (w *Worker) Successors(state []byte, out *Batch) (inConstraint bool, evalErr *EvalError) {
 	out.Truncate(0)
-	within, evalErr = w.InConstraint(state)
-	if !within || evalErr != nil {
+	inConstraint, evalErr = w.InConstraint(state)
+	if !inConstraint || evalErr != nil {
 		return false, evalErr
 	}
 	return true, w.Expand(state, out)

@@ -13,15 +13,15 @@ import (
 // TestSearch compares Worker.Search on random machines with a search that takes one instance at a time and keeps its
 // states in a list.
 func TestSearch(t *testing.T) {
-	all, cut := 0, 0
+	all, pruned := 0, 0
 	for n := range uint64(500) {
 		m := machinetest.New(t, machinetest.RandomDefinition(rand.New(rand.NewPCG(1, n))), model.Selection{})
 		w, tree, states, visits := m.NewWorker(), m.NewTree(m.Init...), slices.Clone(m.Init), 0
 		for v := range m.NewWorker().Search(tree) {
 			var labels []machine.Label
 			var to []int
-			within, _ := w.InConstraint(states[visits])
-			for l := machine.Label(0); within && int(l) < m.Instances; l++ {
+			inConstraint, _ := w.InConstraint(states[visits])
+			for l := machine.Label(0); inConstraint && int(l) < m.Instances; l++ {
 				next, blocked, _ := w.Step(states[visits], l)
 				if blocked != nil {
 					continue
@@ -35,13 +35,13 @@ func TestSearch(t *testing.T) {
 				}
 				labels, to = append(labels, l), append(to, i)
 			}
-			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.InConstraint != within ||
+			if v.At != visits || !slices.Equal(v.State, states[visits]) || v.InConstraint != inConstraint ||
 				!slices.Equal(v.Steps.Labels, labels) || !slices.Equal(v.To, to) {
 				t.Fatalf("machine %d, state %d: got %+v, want the steps %v to %v", n, visits, v, labels, to)
 			}
 			visits++
-			if !within {
-				cut++
+			if !inConstraint {
+				pruned++
 			}
 		}
 		all += visits
@@ -49,7 +49,7 @@ func TestSearch(t *testing.T) {
 			t.Fatalf("machine %d: got %d visits and %d states, want %d", n, visits, tree.Len(), len(states))
 		}
 	}
-	if all < 1000 || cut < 20 {
-		t.Errorf("only %d states, %d of them outside the bound", all, cut)
+	if all < 1000 || pruned < 20 {
+		t.Errorf("only %d states, %d of them outside the bound", all, pruned)
 	}
 }

@@ -57,10 +57,10 @@ func (g *Graph) SplitByElement(ctx context.Context) error {
 		return err
 	}
 	// The order of the conditions must be the same in each search.
-	moves := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.InstanceKey) int {
+	keys := slices.SortedFunc(maps.Keys(s.labels), func(a, b machine.InstanceKey) int {
 		return strings.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
 	})
-	g.splitter, g.declared = s, g.m.Conditions(moves...)
+	g.splitter, g.declared = s, g.m.Conditions(keys...)
 	if g.dropped != nil {
 		clear(g.dropped.recent)
 	}
@@ -140,14 +140,14 @@ func (s *splitter) newLabel(state []byte, class uint32) machine.Label {
 }
 
 // labelOf returns the label of an instance key. A new key gets the next free label and a class of its own.
-func (s *splitter) labelOf(move machine.InstanceKey) machine.Label {
-	label, known := s.labels[move]
+func (s *splitter) labelOf(key machine.InstanceKey) machine.Label {
+	label, known := s.labels[key]
 	if !known {
 		g := s.g
 		label = machine.Label(len(g.classOf))
-		s.labels[move] = label
+		s.labels[key] = label
 		g.classOf = append(g.classOf, uint32(len(g.classes)))
-		g.classes = append(g.classes, class{move: move, label: label})
+		g.classes = append(g.classes, class{key: key, label: label})
 	}
 	return label
 }

@@ -24,7 +24,7 @@ func (w *walker) choose() int {
 	for len(w.choices) > 0 {
 		choice := w.pickWeighted()
 		position := w.choices[choice]
-		if within, evalErr := w.Evaluator.InConstraint(w.Batch.State(position)); within || evalErr != nil {
+		if inConstraint, evalErr := w.Evaluator.InConstraint(w.Batch.State(position)); inConstraint || evalErr != nil {
 			// If Constraint has failed, the walk goes there too: expanding the state then records the spec error.
 			return position
 		}
