@@ -334,6 +334,24 @@ func TestElementsAreNamed(t *testing.T) {
 	}
 }
 
+// TestElementsAreNamedByType has an element for which only another parameter has a value. That value names the element
+// if both parameters have the same named type.
+func TestElementsAreNamedByType(t *testing.T) {
+	type state struct {
+		Named [3]uint8 `index:"actor"`
+		Plain [3]uint8 `index:"slot"`
+	}
+	m := mustMachine(t, model.Define("names", "", func(*model.Config) *model.Spec[state] {
+		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{
+			model.Act2("Send", model.Below[colour]("actor", 1), model.Below[colour]("to", 2), nil, func(*state, colour, colour) {}),
+			model.Act2("Write", model.Below[uint8]("slot", 1), model.Below[uint8]("value", 3), nil, func(*state, uint8, uint8) {}),
+		}}
+	}), model.Selection{})
+	if got, want := fmt.Sprint(m.FieldNames()), "[Named[red] Named[green] Plain[0]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestTrace(t *testing.T) {
 	m := mustMachine(t, lockDefinition(nil), model.Selection{})
 	b := &machine.Behaviour{States: [][]byte{m.Init[0]}, Loop: -1}
