@@ -163,7 +163,7 @@ func TestSelectionErrors(t *testing.T) {
 		{"no number", model.Selection{Set: map[string]any{"clients": "two"}}, "lock: clients=two: want 1 to 3"},
 		{"no such choice", model.Selection{Set: map[string]any{"paint": "blue"}}, "lock: paint=blue: want red|green"},
 		{"no such fix", model.Selection{Fix: []string{"durabel"}}, "lock: no such fix: durabel; have on, off, complete, durable, slow"},
-		{"off and more", model.Selection{Fix: []string{"off", "slow"}}, "lock: off: want it alone"},
+		{"off and more", model.Selection{Fix: []string{"off", "slow"}}, "lock: off: cannot be combined with other fixes"},
 		{"a fix is no setting", model.Selection{Set: map[string]any{"slow": "on"}}, "lock: no such setting: slow; have clients, fast, paint"},
 		{"no such scenario", model.Selection{Scenario: "four"}, "lock: no such scenario: four; have three, wrong"},
 		{"wrong scenario", model.Selection{Scenario: "wrong", Fix: []string{"on"}}, "lock: scenario wrong: clients=7: want 1 to 3"},
