@@ -240,7 +240,7 @@ func TestSpecErrors(t *testing.T) {
 			s.Fairness = nil
 		}, "the actions have more than 4194304 instances"},
 		{"too many conditions", func(s *model.Spec[lock]) {
-			c := model.Below[uint8]("client", 100)
+			c := model.Below[uint8]("client", 17) // 17 * 17 * 17 = 4913 instances
 			s.Actions[0] = model.Act3("Grant", c, c, c, func(_ *lock, _, _, _ uint8) bool {
 				return true
 			}, func(_ *lock, _, _, _ uint8) {}).FairEach(model.Weak)
