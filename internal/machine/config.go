@@ -22,6 +22,16 @@ func (c Configuration) Fixes() []string {
 	return on
 }
 
+// FixParts returns the settings that the name of a fix stands for: that fix, or for "on" all parts of the report's patch.
+func (c Configuration) FixParts(name string) (parts []Setting) {
+	for _, s := range c.Settings {
+		if s.Fix && s.Name == name || s.InPatch && name == "on" {
+			parts = append(parts, s)
+		}
+	}
+	return parts
+}
+
 // Setting is a declared setting and its value.
 type Setting struct {
 	Name    string `json:"name"`

@@ -347,6 +347,52 @@ func TestHonest(t *testing.T) {
 	}
 }
 
+// flawedFixes has a fix that always removes the violation of Bounded. The setting flaw selects what else is wrong.
+var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Small]) {
+	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock", "old", "added", "witness", "never")
+	fixed, other := c.Fix("stop", ""), c.OptionalFix("other", "")
+	is := func(n uint8) func(*Small) bool { return func(s *Small) bool { return s.N == n } }
+	if fixed {
+		s.Actions[0] = model.Act("Inc", is(0), func(s *Small) { s.N++ })
+		s.Terminal = func(*Small) bool { return flaw != "deadlock" }
+	}
+	s.Properties = []model.Property[Small]{
+		below("Bounded", 2), model.Always("Other", func(*Small) bool { return other && (!fixed || flaw != "added") }),
+	}
+	switch flaw {
+	case "old":
+		s.Properties = append(s.Properties, below("Zero", 1))
+	case "witness":
+		s.Properties = append(s.Properties, model.Reachable("Three", is(3)))
+	case "never":
+		s.Properties = append(s.Properties, model.Reachable("Nine", is(9)))
+	}
+}).With(story.About{Bugs: []story.Bug{{
+	ID: "B", Source: story.Ours, Properties: []string{"Other"}, Fix: []string{"other"}, Breaks: map[string][]string{"Other": nil},
+}}})
+
+// TestBannerOfFix checks that the verdict is green only if all checks of the scenario pass with the fix.
+func TestBannerOfFix(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "fixes")
+	for flaw, failure := range map[string]string{
+		"none":     "",
+		"never":    "",
+		"deadlock": "New failure: NoDeadlock is violated",
+		"old":      "Still fails: Zero is violated",
+		"added":    "New failure: Other is violated with other added",
+		"witness":  "New failure: Three is unreachable",
+	} {
+		b.open(url+"#spec=flawed&property=Bounded&set.flaw="+flaw, 1400)
+		b.click("#fix")
+		b.until(`document.querySelector("#answer")?.textContent.includes("can no longer happen")`)
+		text, green := valueOf[string](b, `$("answer").textContent`), valueOf[bool](b, `$("verdict").matches(".good")`)
+		if green != (failure == "") || !strings.Contains(text, failure) {
+			t.Errorf("%s: got %q, green=%v, want %q", flaw, text, green, failure)
+		}
+	}
+}
+
 // TestOneSpec opens the page of one spec, which starts with its counterexample.
 func TestOneSpec(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "found.html")

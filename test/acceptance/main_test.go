@@ -63,7 +63,7 @@ func inBubble(f func()) {
 func specSets() map[string][]*model.Definition {
 	sets := map[string][]*model.Definition{
 		"": specs, "bad": badSpecs, "nil": {nil}, "all": spec.All,
-		"odd": oddSpecs(),
+		"odd": oddSpecs(), "fixes": {flawedFixes},
 	}
 	for i, label := range hostileLabels {
 		sets[fmt.Sprint("hostile-", i)] = []*model.Definition{hostileSpec(label)}
