@@ -60,8 +60,10 @@ func TestRegressions(t *testing.T) {
 			for _, command := range commands {
 				cmd := exec.Command(command[0], command[1:]...)
 				cmd.Dir = repository
+				var stderr strings.Builder // follows the output, so that a progress line is never the first line
+				cmd.Stderr = &stderr
 				if out, err := cmd.Output(); err != nil || len(commands) == 1 {
-					got, exit = string(out), cmd.ProcessState.ExitCode()
+					got, exit = string(out)+stderr.String(), cmd.ProcessState.ExitCode()
 					break
 				}
 			}
