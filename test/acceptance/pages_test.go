@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -54,13 +55,15 @@ func TestPages(t *testing.T) {
 // added. Then it processes the other blocks from top to bottom:
 //   - a test is written to its file, so that go test runs only those above it;
 //   - an excerpt, whose first line names a file of a spec, must occur in it;
-//   - a diff changes one of these files;
+//   - a diff changes one of these files or, if it names a file of the repository, what "go run ./cmd/mc" runs;
 //   - a console block contains commands and their output; the commands of a CI job must succeed;
 //   - in tables whose last column is named mc, the code in that column must occur in the Go code.
 type page struct {
 	*testing.T
 	dir   string
 	stale bool // whether the Go code has changed since the last build
+
+	patched string // the program mc after a diff of the repository, or ""
 }
 
 var (
@@ -110,7 +113,11 @@ func (p *page) block(language, text string) string {
 			}
 		}
 	case "diff":
-		p.diff(text)
+		if m := patchHeader.FindStringSubmatch(text); m != nil {
+			p.patch(m[1], text)
+		} else {
+			p.diff(text)
+		}
 	case "console":
 		return p.console(text)
 	case "yaml":
@@ -184,6 +191,30 @@ func (p *page) sources() map[string]string {
 	return all
 }
 
+var patchHeader = regexp.MustCompile(`^--- a/(\S+)\n`)
+
+// patch applies a unified diff to a copy of a file of the repository, and builds mc with that copy. It skips the rest of
+// the page if the diff no longer fits, since an edit of a spec that changes no verdict must fail no test.
+func (p *page) patch(file, diff string) {
+	dir := p.TempDir()
+	original, edited := filepath.Join(repository, file), filepath.Join(dir, file)
+	overlay := fmt.Sprintf(`{"Replace": {%q: %q}}`, original, edited)
+	if err := errors.Join(os.CopyFS(filepath.Dir(edited), os.DirFS(filepath.Dir(original))),
+		os.WriteFile(filepath.Join(dir, "fix.diff"), []byte(diff), 0o644),
+		os.WriteFile(filepath.Join(dir, "overlay.json"), []byte(overlay), 0o644)); err != nil {
+		p.Fatal(err)
+	}
+	if _, err := output(dir, "git", "apply", "fix.diff"); err != nil && *update {
+		p.Fatal(err)
+	} else if err != nil {
+		p.Skip(err)
+	}
+	p.patched = filepath.Join(dir, "mc")
+	if _, err := output(repository, "go", "build", "-overlay", filepath.Join(dir, "overlay.json"), "-o", p.patched, "./cmd/mc"); err != nil {
+		p.Fatal(err)
+	}
+}
+
 // diff replaces lines that occur exactly once in all files.
 func (p *page) diff(text string) {
 	var before, after string
@@ -231,7 +262,7 @@ func (p *page) run(line string) (string, error) {
 		line = lockProgram + " " + rest
 	}
 	if rest, ok := strings.CutPrefix(line, "go run ./cmd/mc "); ok {
-		line = "mc " + rest
+		line = cmp.Or(p.patched, "mc") + " " + rest
 	} else if line == "go build -o mc ./cmd/mc" {
 		line = "ln -s " + filepath.Join(bin, "mc") + " mc"
 	}
