@@ -19,8 +19,17 @@ function make(tag, attributes, ...children) {
 		else if (value !== undefined && value !== null && value !== false) element.setAttribute(name, value);
 	}
 	const tooltips = !tagsWithoutTooltips.has(tag);
-	element.append(...present(children).flatMap((c) => typeof c === "string" && tooltips ? withTooltips(c) : c));
+	const parts = present(children).flatMap((c) => typeof c === "string" && tooltips ? withTooltips(c) : c);
+	element.append(...parts.flatMap((c) => typeof c === "string" ? withBreaks(c) : c));
 	return element;
+}
+
+// withBreaks lets a line break inside a long name, such as DeadNodeHandler.onMessage: after a dot or an underscore, or
+// between its words. Otherwise the browser would break the name at any letter.
+function withBreaks(text) {
+	const longName = /([\w.]{12,}|\.\w+)/, wordStart = /(?<=[._])(?=[A-Za-z])|(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/;
+	const words = (name) => name.split(wordStart).flatMap((word) => [document.createElement("wbr"), word]).slice(1);
+	return text.split(longName).flatMap((part, i) => i % 2 ? words(part) : part); // the names are at the odd positions
 }
 
 const paragraph = (...children) => make("p", null, ...children);
