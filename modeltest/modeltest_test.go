@@ -71,6 +71,13 @@ func TestProblems(t *testing.T) {
 			s.Story.Lanes = []string{"a"}
 			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Say(s, "b", "talks") }))
 		}, `lane "b"; have a`},
+		{"actor without a lane", func(s *model.Spec[state]) {
+			s.Story.Lanes, s.Actions[0] = []string{"a"}, s.Actions[0].By("b")
+		}, `lane "b"; have a`},
+		{"panic of an actor", func(s *model.Spec[state]) {
+			set := model.Act1("Set", model.Below[uint8]("n", 2), nil, func(s *state, n uint8) { s.N = n })
+			s.Actions = append(s.Actions, set.By(func(uint8) string { panic("boom") }))
+		}, "Set: By: panic: boom at modeltest_test.go:"},
 		{"message to nowhere", func(s *model.Spec[state]) {
 			s.Story.Lanes = []string{"a"}
 			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Send(s, "c", "x") }))

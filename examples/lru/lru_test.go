@@ -36,8 +36,8 @@ func spec(*model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("Open", model.Below[Key]("key", keys), func(s *State, k Key) bool {
 				return !s.has(k)
-			}, func(s *State, k Key) { s.Fresh.Push(k) }),
-			model.Act("Expire", func(s *State) bool { return !s.Fresh.Empty() }, func(s *State) { s.Fresh.Pop() }),
+			}, func(s *State, k Key) { s.Fresh.Push(k) }).By("caller"),
+			model.Act("Expire", func(s *State) bool { return !s.Fresh.Empty() }, func(s *State) { s.Fresh.Pop() }).By("timer"),
 		},
 	}
 }

@@ -33,12 +33,12 @@ func spec(*model.Config) *model.Spec[State] {
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
-			model.Act1("Watch", key, func(s *State, k Key) bool { return s.Tree.Has(k) }, func(s *State, k Key) { s.Watched.Add(k) }),
-			model.Act1("Insert", key, func(*State, Key) bool { return true }, func(s *State, k Key) { s.Next.Add(k); s.Changed.Add(k) }),
+			model.Act1("Watch", key, func(s *State, k Key) bool { return s.Tree.Has(k) }, func(s *State, k Key) { s.Watched.Add(k) }).By("watcher"),
+			model.Act1("Insert", key, func(*State, Key) bool { return true }, func(s *State, k Key) { s.Next.Add(k); s.Changed.Add(k) }).By("writer"),
 			model.Act("DeletePrefix", func(s *State) bool { return !s.Next.Empty() },
-				func(s *State) { s.Changed, s.Next = s.Changed.Union(s.Next), Keys{} }),
+				func(s *State) { s.Changed, s.Next = s.Changed.Union(s.Next), Keys{} }).By("writer"),
 			model.Act("Commit", func(*State) bool { return true },
-				func(s *State) { s.Tree, s.Watched, s.Changed = s.Next, s.Watched.Minus(s.Changed), Keys{} }),
+				func(s *State) { s.Tree, s.Watched, s.Changed = s.Next, s.Watched.Minus(s.Changed), Keys{} }).By("writer"),
 		},
 	}
 }

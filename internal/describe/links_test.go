@@ -1,6 +1,8 @@
 package describe_test
 
 import (
+	"errors"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -37,7 +39,7 @@ func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8)
 			Actions: []model.Action[network]{
 				model.Act1("Idle", nodes, nil, func(*network, node) {}),
 				model.Act2("Send", from, to, func(s *network, a, b node) bool { return a > b && int(s.Sent) < len(messages) },
-					func(s *network, a, b node) { s.Links[a][b].Push(messages[s.Sent]); s.Sent++ }),
+					func(s *network, a, b node) { s.Links[a][b].Push(messages[s.Sent]); s.Sent++ }).By(from),
 				receive,
 			},
 			Properties: []model.Property[network]{model.Reachable("All", func(s *network) bool { return int(s.Got[0]) == len(messages) })},
@@ -56,7 +58,7 @@ func TestLinks(t *testing.T) {
 		"sender first": model.Act2("Receive", from, to, func(s *network, a, b node) bool { return !s.Links[a][b].Empty() },
 			func(s *network, a, b node) { pop(s, b, a) }),
 	} {
-		trace := searchLinks(t, receive, 7, 7).Result("All").Trace
+		trace := searchLinks(t, receive.By(to), 7, 7).Result("All").Trace
 		// Equal messages arrive in their order too.
 		if got, want := chartText(trace), "west,east: 1east>west3 2east>west4"; got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
@@ -64,6 +66,45 @@ func TestLinks(t *testing.T) {
 		for name, node := range map[string]string{"Links[east][west]": "east", "Seen[west][east][1]": "west", "Sent": ""} {
 			if !slices.ContainsFunc(trace.Steps[0].Fields, func(f result.Field) bool { return f.Name == name && f.Node == node }) {
 				t.Errorf("got %v, want the field %s of the node %q", trace.Steps[0].Fields, name, node)
+			}
+		}
+	}
+}
+
+func receiveOnLink() model.Action[network] {
+	return model.ActOn3("Receive", to, from, func(s *network, b, a node) *link { return &s.Links[a][b] }, nil,
+		func(s *network, b, a node, _ uint8) { pop(s, b, a) })
+}
+
+func TestActors(t *testing.T) {
+	type worker uint8
+	for want, actor := range map[string]any{
+		`^west: Receive\(from=east, element=7\)$`: to,
+		`^east: Receive\(to=west, element=7\)$`:   from,
+		`^west: Receive\(to=west, from=east, `:    node(0),
+		`^router: `:                               "router",
+		`^worker 7: `:                             func(m uint8) worker { return worker(m) },
+		`By: panic: boom at links_test.go:\d+`:    func(uint8) node { panic("boom") },
+	} {
+		step := searchLinks(t, receiveOnLink().By(actor), 7).Result("All").Trace.Steps[2]
+		if got := step.Lane + ": " + step.Caption; !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestInvalidActors(t *testing.T) {
+	want := regexp.MustCompile(`By\(.*\): want .* at links_test.go:\d+$`)
+	for i, actor := range []any{
+		nil, "", 3, true, []node{0}, nodes, model.Below[node]("to", 1), (func(uint8) node)(nil),
+		func() node { return 0 }, func(node) node { return 0 }, func(uint8) {}, func(uint8) bool { return true },
+	} {
+		for _, action := range []model.Action[network]{receiveOnLink(), model.Do("Idle", func(*network) {})} {
+			_, err := model.Define("links", "", func(*model.Config) *model.Spec[network] {
+				return &model.Spec[network]{Actions: []model.Action[network]{action.By(actor)}}
+			}).Machine(model.Selection{})
+			if _, ok := errors.AsType[*model.SpecError](err); !ok || !want.MatchString(err.Error()) {
+				t.Errorf("actor %d: got %v, want a spec error that matches %s", i, err, want)
 			}
 		}
 	}

@@ -109,19 +109,25 @@ func (m *Machine) Narrate(s, t []byte, by Label) (said Narration, evalErr *EvalE
 // LaneOf returns the lane name for a value of type t that prints as text. Usually that is the text itself. For a named
 // integer type without a String method, the type name is prepended, as in "client 0".
 func LaneOf(t reflect.Type, text string) string {
-	if t != nil && IsInteger(t) && t.PkgPath() != "" && !t.Implements(stringer) {
+	if isIdentifier(t) && !t.Implements(stringer) {
 		return strings.ToLower(t.Name()) + " " + text
 	}
 	return text
 }
 
-// Lane returns the lane name for one value of the parameter. If the values are strings, have a String method or have a
-// named integer type, the lane does not depend on the parameter, so from=B and to=B share a lane. For other values,
-// such as plain numbers, the parameter name is prepended.
+// isIdentifier reports whether t is a named integer type. t may be nil.
+func isIdentifier(t reflect.Type) bool { return t != nil && IsInteger(t) && t.PkgPath() != "" }
+
+// NamesLane reports whether a value of type t is enough to name a lane, unlike a plain number or a boolean.
+func NamesLane(t reflect.Type) bool {
+	return isIdentifier(t) || t.Implements(stringer) || t.Kind() == reflect.String
+}
+
+// Lane returns the lane name for one value of the parameter. If the value names a lane by itself, from=B and to=B share
+// that lane. Otherwise the parameter name is prepended.
 func (d *Domain) Lane(value string) string {
-	t := d.Typed.Type().Elem()
-	if lane := LaneOf(t, value); lane != value || t.Implements(stringer) || t.Kind() == reflect.String {
-		return lane
+	if t := d.Typed.Type().Elem(); NamesLane(t) {
+		return LaneOf(t, value)
 	}
 	return d.Name + " " + value
 }

@@ -61,3 +61,41 @@ func TestTextOfAmbiguousFields(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+type role uint8
+
+func (r role) String() string { return [...]string{"follower", "leader"}[r] }
+
+// The String method of a mark is inlined at the very start of the methods that inherit it.
+type mark uint8
+
+func (mark) String() string { return "mark" }
+
+type ownText struct {
+	role
+	Term uint8
+}
+
+func (o ownText) String() string { return o.role.String() + strings.Repeat("!", int(o.Term)) }
+
+func TestInheritedStringHidesNoField(t *testing.T) {
+	type node struct {
+		role
+		Term uint8
+	}
+	type marked struct {
+		mark
+		Term uint8
+	}
+	for want, value := range map[string]any{
+		"{role: leader, Term: 2}": node{1, 2},
+		"{role: leader, Term: 3}": struct{ node }{node{1, 3}},
+		"{mark: mark, Term: 2}":   marked{0, 2},
+		"leader":                  struct{ role }{1},
+		"leader!!":                ownText{1, 2},
+	} {
+		if got := machine.Text(value); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

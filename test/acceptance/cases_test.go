@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"html"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,42 +18,71 @@ func TestCases(t *testing.T) {
 		formats, pattern string
 		count            int
 	}
-	for name, wants := range map[string][]want{
+	for command, wants := range map[string][]want{
 		"hidden-node": {
 			{"txt dot svg", `Value\[1\] 7 → 9`, 1},
 			{"txt dot svg", `after step 1\b.* Value\[0\] 0;? Value\[1\] 9`, 1},
 			{"json", `"name": ?"Value\[1\]", ?"value": ?"9"`, 1},
 		},
+		"hidden kept": {
+			{"txt dot svg", `Balance 0 → 1;? Net keeps the msg`, 1},
+			{"txt dot svg", `keeps`, 1},
+			{"svg", `Action\.By`, 1},
+			{"json", `"lanes": ?\[ ?"" ?\]`, 1},
+			{"files", `\.dot`, 1},
+			{"files", `chart`, 0},
+		},
+		"hidden embedded": {
+			{"txt dot svg", `Nodes\[0\].Term 1 → 2`, 1},
+			{"txt dot svg", `after step 2\b.* Nodes\[0, 1\].Role follower`, 1},
+		},
+		"fix-hangs --fix on": {{"txt dot svg", `5 WriteMarker:? Disk.Logs\[2\].Records 0 → 1`, 1}},
+		"rwmutex":            {{"txt", `settings: buffer=1, events=3`, 1}, {"txt dot svg", `9 registrar:? CallLock`, 1}},
+		"duplicates":         {{"txt", `✗ QueueGoes violated`, 1}},
+		"lease": {
+			{"json", `"lanes": ?\[ ?"", ?"A", ?"B", ?"manager" ?\]`, 1},
+			{"txt dot svg", `\b1 A:? Ask:? .* 3 manager:? Decide.* 4 Tick.* 8 A:? Hear`, 1},
+			{"svg", `Action\.By`, 0},
+			{"files", `chart`, 1},
+		},
+		"fencing": {
+			{"txt dot svg", `2 new:? Recover:? Recovery idle → fencing;? Net( \+\{Kind: fence, From: new, To: b.\}){3}`, 1},
+			{"txt dot svg", `Store\[b3\].Has false → true`, 1},
+			{"json", `"lanes": ?\[ ?"b1", ?"b2", ?"b3", ?"old", ?"new" ?\]`, 1},
+			{"json", `"from": ?"new", ?"to": ?"b3", ?"sent": ?2, ?"derived"`, 1},
+		},
 		"k8s-130103": {
 			{"txt dot svg", `after step 7\b.* Cache.Job.Succeeded 0;? JobWatch \[\{Version: 1, Succeeded: 1\}\]`, 1},
-			{"txt dot", `\{Pod: 0, Phase: succeeded\}`, 2}, // sent and received
+			{"txt dot svg", `\{Pod: 0, Phase: succeeded\}`, 2}, // sent and received
 			{"txt dot svg", `\[podevent`, 0},
-			{"svg", `\{Pod: 0, Phase: succeeded\}`, 1},
-			{"json", `"text": ?"\{Version: 1, Succeeded: 1\}", ?"from": ?"pod 0", ?"to": ?"SeeJob", ?"sent": ?5, ?"derived"`, 1},
+			{"json", `"text": ?"\{Version: 1, Succeeded: 1\}", ?"from": ?"controller", ?"to": ?"cache", ?"sent": ?5, ?"derived"`, 1},
 			{"svg", `dashed: not received`, 1},
 		},
 		"nats-6944": {
-			{"txt dot", `Links\[S.\]\[S.\] \[\] →`, 12}, // each message that is sent
+			{"txt dot svg", `Links\[S.\]\[S.\] \[\] →`, 12}, // each message that is sent
 			{"txt dot svg", `→ \[\]`, 0},
-			{"svg", `Links\[S.\]\[S.\] \[\] →`, 1}, // the one that no step receives
 			{"txt dot svg", `Links\[S2\]\[S3\] \[\{Kind: AskVote, Term: 4, Entry: 2\}\] .* other Links empty`, 1},
 			{"json", `"from": ?"S2", ?"to": ?"S3", ?"sent": ?7, ?"derived"`, 1},
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(command, func(t *testing.T) {
+			name, args, _ := strings.Cut(command, " ")
 			dir := t.TempDir()
 			program := filepath.Join(dir, name)
 			if err := build(".", program, "./testdata/cases/"+name); err != nil {
 				t.Fatal(err)
 			}
-			text, err := output(dir, program, "check", "-o", "out.dot", "-o", "out.json", "-o", "chart=out.svg")
-			if err == nil || !strings.Contains(err.Error(), "exit status 12") {
-				t.Fatalf("got %v, want exit status 12", err)
+			text, err := output(dir, program, strings.Fields("check -o out.dot -o out.json -o chart=out.svg -o graphs/ "+args)...)
+			if err == nil || !regexp.MustCompile(`exit status 1[123]`).MatchString(err.Error()) {
+				t.Fatalf("got %v, want the exit status of a violation", err)
 			}
+			files, _ := fs.Glob(os.DirFS(dir), "graphs/*")
 			for _, w := range wants {
 				for format := range strings.FieldsSeq(w.formats) {
 					got := text
-					if format != "txt" {
+					if format == "files" {
+						got = strings.Join(files, " ")
+					} else if format != "txt" {
 						data, err := os.ReadFile(filepath.Join(dir, "out."+format))
 						if err != nil {
 							t.Fatal(err)

@@ -65,7 +65,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act2("Request", who, what,
 				func(s *State, c Client, r Resources) bool { return s.mayRequest(c, r) },
-				func(s *State, c Client, r Resources) { s.Needs[c] = r }),
+				func(s *State, c Client, r Resources) { s.Needs[c] = r }).By(who),
 			model.Act2("Allocate", who, what,
 				func(s *State, c Client, r Resources) bool {
 					return s.mayAllocate(c, r) && (!scheduled || hasPriority(s, c, r))
@@ -75,13 +75,13 @@ func build(c *model.Config) *model.Spec[State] {
 					if scheduled && s.Needs[c].Empty() {
 						s.Schedule.Remove(s.Schedule.Index(c))
 					}
-				}),
+				}).By("allocator"),
 			model.Act2("Return", who, what,
 				func(s *State, c Client, r Resources) bool { return s.mayReturn(c, r) },
-				func(s *State, c Client, r Resources) { s.Has[c] = s.Has[c].Minus(r) }),
+				func(s *State, c Client, r Resources) { s.Has[c] = s.Has[c].Minus(r) }).By(who),
 			model.Act1("ReturnAll", who,
 				func(s *State, c Client) bool { return s.Needs[c].Empty() && !s.Has[c].Empty() },
-				func(s *State, c Client) { s.Has[c].Clear() }).FairEach(model.Weak),
+				func(s *State, c Client) { s.Has[c].Clear() }).By(who).FairEach(model.Weak),
 			// Plan appends the unscheduled clients to the schedule, in any order.
 			model.Act1("Plan", orders,
 				func(s *State, _ [clients]Client) bool {
@@ -93,7 +93,7 @@ func build(c *model.Config) *model.Spec[State] {
 							s.Schedule.Push(c)
 						}
 					}
-				}).Fair(model.Weak).When(scheduled),
+				}).By("allocator").Fair(model.Weak).When(scheduled),
 		},
 		// Allocate is fair for each client, but not for each set of resources.
 		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},

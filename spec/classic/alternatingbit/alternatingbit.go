@@ -58,19 +58,19 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, v Value) {
 					s.send(v)
 					s.Data.Push(s.Sending)
-				}),
+				}).By("sender"),
 			model.Act("Repeat",
 				func(s *State) bool { return !s.ready() },
-				func(s *State) { s.Data.Push(s.Sending) }).Fair(model.Weak),
-			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).Fair(strength),
-			model.Do("Ack", func(s *State) { s.Acks.Push(s.Received.Bit) }).Fair(model.Weak),
-			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).Fair(strength),
+				func(s *State) { s.Data.Push(s.Sending) }).By("sender").Fair(model.Weak),
+			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).By("receiver").Fair(strength),
+			model.Do("Ack", func(s *State) { s.Acks.Push(s.Received.Bit) }).By("receiver").Fair(model.Weak),
+			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).By("sender").Fair(strength),
 			model.Act1("LoseData", places,
 				func(s *State, i uint8) bool { return int(i) < s.Data.Len() },
-				func(s *State, i uint8) { s.Data.Remove(int(i)) }),
+				func(s *State, i uint8) { s.Data.Remove(int(i)) }).By("network"),
 			model.Act1("LoseAck", places,
 				func(s *State, i uint8) bool { return int(i) < s.Acks.Len() },
-				func(s *State, i uint8) { s.Acks.Remove(int(i)) }),
+				func(s *State, i uint8) { s.Acks.Remove(int(i)) }).By("network"),
 		},
 		Properties: []model.Property[State]{
 			model.Refines("Transfer", transfer(values), func(s *State) Ends { return s.Ends }).

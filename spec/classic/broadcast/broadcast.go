@@ -80,12 +80,12 @@ func build(c *model.Config) *model.Spec[State] {
 					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
 					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},
-				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }),
+				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }).By(procs),
 			model.Act3("Accept", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
 					return s.Phase[p] != Accepted && s.Heard[p].Union(e).Len() >= n-t && receives(s, p, e, lies)
 				},
-				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Accepted, s.Heard[p].Union(e) }).
+				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Accepted, s.Heard[p].Union(e) }).By(procs).
 				Doc("the process accepts, and sends an echo if it has not done so"),
 		},
 		Fairness: []model.Fairness{

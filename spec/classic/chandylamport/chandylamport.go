@@ -73,8 +73,8 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p, to Proc) {
 					s.Has[p]--
 					s.Net[p][to].Push(Token)
-				}),
-			model.Act1("Start", procs, func(s *State, p Proc) bool { return !s.Markers[p].Has(p) }, record).
+				}).By(procs),
+			model.Act1("Start", procs, func(s *State, p Proc) bool { return !s.Markers[p].Has(p) }, record).By(procs).
 				Doc("the process starts a snapshot, or joins one before a marker arrives"),
 			model.Act3("Receive", procs, from, model.Values("message", Token, Marker),
 				func(s *State, p, from Proc, m Message) bool {
@@ -95,7 +95,7 @@ func build(c *model.Config) *model.Spec[State] {
 					if s.Markers[p].Has(p) && !s.Markers[p].Has(from) { // p is recording this channel
 						s.Snapshot.Moving[from][p]++
 					}
-				}).FairEach(model.Weak),
+				}).By(procs).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
 			model.Refines("Possible", system(procs, to, from, tokens), cut).

@@ -47,7 +47,7 @@ func build(c *model.Config) *model.Spec[State] {
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
-			model.Act1("Request", procs, at(Idle), raise),
+			model.Act1("Request", procs, at(Idle), raise).By(procs),
 			model.Act1("Look", procs, at(Looking), func(s *State, p Proc) {
 				switch {
 				case !s.Flag[1-p]:
@@ -56,18 +56,18 @@ func build(c *model.Config) *model.Spec[State] {
 				default: // without the fix, both processes may give way forever
 					s.Line[p] = Yielding
 				}
-			}).FairEach(model.Weak),
+			}).By(procs).FairEach(model.Weak),
 			model.Act1("GiveWay", procs, at(Yielding),
-				func(s *State, p Proc) { s.Flag[p], s.Line[p] = false, Waiting }).FairEach(model.Weak),
+				func(s *State, p Proc) { s.Flag[p], s.Line[p] = false, Waiting }).By(procs).FairEach(model.Weak),
 			model.Act1("Retry", procs,
 				func(s *State, p Proc) bool { return s.Line[p] == Waiting && (!takeTurns || s.Turn == p) },
-				raise).FairEach(model.Weak),
+				raise).By(procs).FairEach(model.Weak),
 			model.Act1("Leave", procs, at(Critical), func(s *State, p Proc) {
 				s.Flag[p], s.Line[p] = false, Idle
 				if takeTurns {
 					s.Turn = 1 - p
 				}
-			}).FairEach(model.Weak),
+			}).By(procs).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
 			model.Always("MutualExclusion", func(s *State) bool { return s.Line != [2]Line{Critical, Critical} }).

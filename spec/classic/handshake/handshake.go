@@ -5,7 +5,7 @@
 // With the fix, it waits until the client acknowledges the server's own sequence number.
 //
 // The spec teaches how to model an unreliable network by a bag, and how effects say what they do, which gives
-// traces their sentences and charts their lanes. The arrows follow from ActOn.
+// traces their sentences. The arrows of charts follow from ActOn.
 package handshake
 
 import (
@@ -82,7 +82,7 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Client.Own++
 					s.Net.Add(Segment{Kind: Syn, Client: s.Client.Own})
 					story.Say(s, "client", "sends SYN %d", s.Client.Own)
-				}),
+				}).By("client"),
 			model.ActOn("Accept", net,
 				func(s *State, m Segment) bool { return m.Kind == Syn && s.Server.Phase == Closed },
 				func(s *State, m Segment) {
@@ -95,7 +95,7 @@ func build(c *model.Config) *model.Spec[State] {
 						s.Server.establish()
 						story.Say(s, "server", "establishes connection %d", s.Server.Opened)
 					}
-				}),
+				}).By("server"),
 			model.ActOn("Confirm", net,
 				func(s *State, m Segment) bool {
 					return m.Kind == SynAck && s.Client.Phase == Opening && m.Client == s.Client.Own
@@ -109,7 +109,7 @@ func build(c *model.Config) *model.Spec[State] {
 						s.Net.Add(Segment{Kind: Ack, Client: m.Client, Server: m.Server})
 						story.Say(s, "client", "sends ACK %d", m.Server)
 					}
-				}),
+				}).By("client"),
 			model.ActOn("Establish", net,
 				func(s *State, m Segment) bool {
 					return m.Kind == Ack && s.Server.Phase == Opening && m.Server == s.Server.Own
@@ -118,29 +118,29 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Net.Remove(m)
 					s.Server.establish()
 					story.Say(s, "server", "receives ACK %d, and establishes connection %d", m.Server, s.Server.Opened)
-				}).When(threeWay),
+				}).By("server").When(threeWay),
 			model.Act("ServerCloses",
 				func(s *State) bool { return s.Server.Phase != Closed },
 				func(s *State) {
 					s.Server.Phase = Closed
 					story.Say(s, "server", "closes")
-				}),
+				}).By("server"),
 			model.Act("ClientCloses",
 				func(s *State) bool { return s.Client.Phase == Established },
 				func(s *State) {
 					s.Client.Phase = Closed
 					story.Say(s, "client", "closes")
-				}),
+				}).By("client"),
 			model.ActOn("Lose", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Remove(m)
 				story.Say(s, "network", "loses the %v of attempt %d", m.Kind, m.Client)
-			}),
+			}).By("network"),
 			model.ActOn("Duplicate", net, faultsLeft, func(s *State, m Segment) {
 				s.Faults++
 				s.Net.Add(m)
 				story.Say(s, "network", "duplicates the %v of attempt %d", m.Kind, m.Client)
-			}),
+			}).By("network"),
 		},
 		Properties: []model.Property[State]{
 			model.Always("NoGhostConnection", func(s *State) bool { return s.Server.Opened <= s.Client.Own }).

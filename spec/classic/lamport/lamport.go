@@ -92,23 +92,23 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) {
 					s.Knows[p][p], s.Acks[p] = s.Clock[p], model.SetOf[Proc, uint8](p) // p acknowledges its own request
 					broadcast(s, p, Message(s.Clock[p]))
-				}),
+				}).By(procs),
 			model.Act2("ReceiveRequest", procs, from,
 				nextIs(func(m Message) bool { return m != Ack && m != Release }),
 				func(s *State, p, q Proc) {
 					s.Knows[p][q] = uint8(s.Net[q][p].Pop())
 					s.Clock[p] = max(s.Clock[p], s.Knows[p][q]) + 1
 					s.Net[p][q].Push(Ack)
-				}),
+				}).By(procs),
 			model.Act2("ReceiveAck", procs, from,
 				nextIs(func(m Message) bool { return m == Ack }),
 				func(s *State, p, q Proc) {
 					s.Net[q][p].Pop()
 					s.Acks[p].Add(q)
-				}),
+				}).By(procs),
 			model.Act1("Enter", procs,
 				func(s *State, p Proc) bool { return s.Acks[p].Len() == n && oldest(s, p) },
-				func(s *State, p Proc) { s.Holds.Add(p) }),
+				func(s *State, p Proc) { s.Holds.Add(p) }).By(procs),
 			model.Act1("Exit", procs,
 				func(s *State, p Proc) bool { return s.Holds.Has(p) },
 				func(s *State, p Proc) {
@@ -116,13 +116,13 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Acks[p].Clear()
 					s.Knows[p][p] = 0
 					broadcast(s, p, Release)
-				}),
+				}).By(procs),
 			model.Act2("ReceiveRelease", procs, from,
 				nextIs(func(m Message) bool { return m == Release }),
 				func(s *State, p, q Proc) {
 					s.Net[q][p].Pop()
 					s.Knows[p][q] = 0
-				}),
+				}).By(procs),
 		},
 		Properties: []model.Property[State]{
 			model.Always("Mutex", func(s *State) bool { return s.Holds.Len() <= 1 }).

@@ -3,8 +3,11 @@
 // majority for their last votes, and repeats the latest of them.
 //
 // The spec teaches how to model a network by the set of all messages ever sent: messages may be
-// lost, late, repeated or out of order, since nobody has to read them and they never disappear. It
-// implements an abstract spec of two lines: one value is chosen, and it stays.
+// lost, late, repeated or out of order, since nobody has to read them and they never disappear. Here fairness
+// hides no bug, because receiving a message again has no effect. In other protocols, remove each
+// message that is received, and duplicate messages in an unfair action, as package handshake does.
+//
+// The spec implements an abstract spec of two lines: one value is chosen, and it stays.
 package paxos
 
 import (
@@ -47,6 +50,21 @@ type Message struct {
 	Acceptor Acceptor
 	Last     Ballot // of the last vote, in a Promise
 	Value    Value
+}
+
+// String omits the fields that the message's kind does not need.
+func (m Message) String() string {
+	switch {
+	case m.Kind == Prepare:
+		return fmt.Sprintf("prepare(ballot %d)", m.Ballot)
+	case m.Kind == Propose:
+		return fmt.Sprintf("propose(ballot %d, value %d)", m.Ballot, m.Value)
+	case m.Kind == Vote:
+		return fmt.Sprintf("vote(ballot %d, acceptor %d, value %d)", m.Ballot, m.Acceptor, m.Value)
+	case m.Last == 0:
+		return fmt.Sprintf("promise(ballot %d, acceptor %d)", m.Ballot, m.Acceptor)
+	}
+	return fmt.Sprintf("promise(ballot %d, acceptor %d, value %d in ballot %d)", m.Ballot, m.Acceptor, m.Value, m.Last)
 }
 
 // State holds the acceptors and the messages. Leaders have no state: the messages determine what they may do.
@@ -117,7 +135,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Init: []State{{}},
 		Actions: []model.Action[State]{
 			model.Act1("Prepare", ballots, nil,
-				func(s *State, b Ballot) { s.Sent.Include(Message{Kind: Prepare, Ballot: b}) }),
+				func(s *State, b Ballot) { s.Sent.Include(Message{Kind: Prepare, Ballot: b}) }).By(ballots),
 			model.ActOn2("Promise", acceptors, sent,
 				func(s *State, a Acceptor, m Message) bool { return m.Kind == Prepare && m.Ballot > s.Heard[a] },
 				func(s *State, a Acceptor, m Message) {
@@ -125,16 +143,16 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Sent.Include(Message{
 						Kind: Promise, Ballot: m.Ballot, Acceptor: a, Last: s.Last[a], Value: s.Voted[a],
 					})
-				}),
+				}).By(acceptors),
 			model.Act2("Propose", ballots, values,
 				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && s.safe(quorums, b, v) },
-				func(s *State, b Ballot, v Value) { s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v}) }),
+				func(s *State, b Ballot, v Value) { s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v}) }).By(ballots),
 			model.ActOn2("Vote", acceptors, sent,
 				func(s *State, a Acceptor, m Message) bool { return m.Kind == Propose && m.Ballot >= s.Heard[a] },
 				func(s *State, a Acceptor, m Message) {
 					s.Heard[a], s.Last[a], s.Voted[a] = m.Ballot, m.Ballot, m.Value
 					s.Sent.Include(Message{Kind: Vote, Ballot: m.Ballot, Acceptor: a, Value: m.Value})
-				}),
+				}).By(acceptors),
 		},
 		Fairness: []model.Fairness{ // of the last ballot and of all acceptors
 			{Name: "prepare", Strength: model.Weak, Actions: []string{fmt.Sprintf("Prepare(ballot=%d)", lastBallot)}},

@@ -104,17 +104,17 @@ func actions(n int) []model.Action[State] {
 	return []model.Action[State]{
 		model.Act1("Request", procs,
 			func(s *State, p Proc) bool { return s.At[p] == Noncritical },
-			func(s *State, p Proc) { s.At[p]++ }),
+			func(s *State, p Proc) { s.At[p]++ }).By(procs),
 		model.Act1("Rise", procs,
 			func(s *State, p Proc) bool { return s.At[p].is(rise) },
-			func(s *State, p Proc) { s.At[p]++ }).FairEach(model.Weak).
+			func(s *State, p Proc) { s.At[p]++ }).By(procs).FairEach(model.Weak).
 			Doc("level[p] := l"),
 		model.Act1("Yield", procs,
 			func(s *State, p Proc) bool { return s.At[p].is(yield) },
 			func(s *State, p Proc) {
 				s.Last[s.At[p].level()-1] = nameOf(p)
 				s.At[p]++
-			}).FairEach(model.Weak).
+			}).By(procs).FairEach(model.Weak).
 			Doc("last[l] := p"),
 		model.Act1("Pass", procs,
 			func(s *State, p Proc) bool {
@@ -133,11 +133,11 @@ func actions(n int) []model.Action[State] {
 				} else {
 					s.At[p]++
 				}
-			}).FairEach(model.Weak).
+			}).By(procs).FairEach(model.Weak).
 			Doc("waits while last[l] = p and some other process has level >= l"),
 		model.Act1("Leave", procs,
 			func(s *State, p Proc) bool { return s.At[p] == Critical },
-			func(s *State, p Proc) { s.At[p] = Noncritical }).FairEach(model.Weak).
+			func(s *State, p Proc) { s.At[p] = Noncritical }).By(procs).FairEach(model.Weak).
 			Doc("level[p] := 0"),
 	}
 }

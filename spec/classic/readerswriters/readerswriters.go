@@ -55,7 +55,7 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act2("Ask", actors, kinds,
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
-				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).FairEach(model.Weak),
+				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).By(actors).FairEach(model.Weak),
 			// ActOn would take only the first request of the queue, so the request is chosen by parameters.
 			model.Act2("Begin", actors, kinds,
 				func(s *State, a Actor, k Kind) bool {
@@ -66,13 +66,13 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Queue.Remove(s.Queue.Index(Request{a, k}))
 					s.Reading.Put(a, k == Read)
 					s.Writing.Put(a, k == Write)
-				}).FairEach(strength),
+				}).By(actors).FairEach(strength),
 			model.Act1("End", actors,
 				func(s *State, a Actor) bool { return s.Reading.Has(a) || s.Writing.Has(a) },
 				func(s *State, a Actor) {
 					s.Reading.Remove(a)
 					s.Writing.Remove(a)
-				}).FairEach(model.Weak),
+				}).By(actors).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {

@@ -126,16 +126,16 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, p Proc) {
 					s.Process[p].Hand = Message{Kind: First, Number: s.Process[p].Number}
 					send(s, p)
-				}),
+				}).By(procs),
 			model.Act1("Handle", procs, receives,
 				func(s *State, p Proc) {
 					receive(s, p)
 					decide(s, p)
 					send(s, p)
-				}).When(!small),
-			model.Act1("Receive", procs, receives, receive).When(small),
-			model.Act1("Decide", procs, nextIs(Decide), decide).When(small),
-			model.Act1("Send", procs, nextIs(Send), send).When(small),
+				}).By(procs).When(!small),
+			model.Act1("Receive", procs, receives, receive).By(procs).When(small),
+			model.Act1("Decide", procs, nextIs(Decide), decide).By(procs).When(small),
+			model.Act1("Send", procs, nextIs(Send), send).By(procs).When(small),
 		},
 		Properties: []model.Property[State]{
 			model.Always("LargestLeads", func(s *State) bool {

@@ -66,7 +66,7 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State) {
 					s.Black[0] = false
 					s.Token.At, s.Token.Sum, s.Token.Black = Node(n-1), 0, false
-				}).Doc("node 0 starts another round"),
+				}).By(Node(0)).Doc("node 0 starts another round"),
 			model.Act1("Pass", nodes,
 				func(s *State, i Node) bool { return i > 0 && s.Token.At == i && !s.Active[i] },
 				func(s *State, i Node) {
@@ -74,13 +74,13 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Token.Sum += s.Count[i]
 					s.Token.Black = s.Token.Black || s.Black[i]
 					s.Black[i] = false
-				}).Doc("a node that has no work passes the token on"),
+				}).By(nodes).Doc("a node that has no work passes the token on"),
 			model.Act2("Send", nodes, to,
 				func(s *State, i, to Node) bool { return s.Active[i] && i != to },
 				func(s *State, i, to Node) {
 					s.Count[i]++
 					s.Pending[to]++
-				}),
+				}).By(nodes),
 			model.Act1("Receive", nodes,
 				func(s *State, i Node) bool { return s.Pending[i] > 0 },
 				func(s *State, i Node) {
@@ -88,10 +88,10 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Count[i]--
 					s.Active[i] = true
 					s.Black[i] = colours
-				}),
+				}).By(nodes),
 			model.Act1("Finish", nodes,
 				func(s *State, i Node) bool { return s.Active[i] },
-				func(s *State, i Node) { s.Active[i] = false }),
+				func(s *State, i Node) { s.Active[i] = false }).By(nodes),
 		},
 		Fairness: []model.Fairness{{Name: "token", Strength: model.Weak, Actions: []string{"Probe", "Pass"}}},
 		Properties: []model.Property[State]{

@@ -62,25 +62,25 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act1("TMRcvPrepared", rms,
 				func(s *State, r RM) bool { return deciding(s) && s.Prepared.Has(r) },
-				func(s *State, r RM) { s.Heard.Add(r) }),
+				func(s *State, r RM) { s.Heard.Add(r) }).By("TM"),
 			model.Act("TMCommit",
 				func(s *State) bool { return deciding(s) && s.Heard == all },
-				func(s *State) { s.Decision, s.MsgCommit = Committed, true }),
+				func(s *State) { s.Decision, s.MsgCommit = Committed, true }).By("TM"),
 			model.Act("TMAbort", deciding,
-				func(s *State) { s.Decision, s.MsgAbort = Aborted, true }),
+				func(s *State) { s.Decision, s.MsgAbort = Aborted, true }).By("TM"),
 			model.Act1("RMPrepare", rms, working,
 				func(s *State, r RM) {
 					s.Phase[r] = Prepared
 					s.Prepared.Add(r)
-				}),
+				}).By(rms),
 			model.Act1("RMChooseToAbort", rms, working,
-				func(s *State, r RM) { s.Phase[r] = Aborted }),
+				func(s *State, r RM) { s.Phase[r] = Aborted }).By(rms),
 			model.Act1("RMRcvCommitMsg", rms,
 				func(s *State, _ RM) bool { return s.MsgCommit },
-				func(s *State, r RM) { s.Phase[r] = Committed }).FairEach(model.Weak),
+				func(s *State, r RM) { s.Phase[r] = Committed }).By(rms).FairEach(model.Weak),
 			model.Act1("RMRcvAbortMsg", rms,
 				func(s *State, _ RM) bool { return s.MsgAbort },
-				func(s *State, r RM) { s.Phase[r] = Aborted }).FairEach(model.Weak),
+				func(s *State, r RM) { s.Phase[r] = Aborted }).By(rms).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
 			model.Always("TCConsistent", func(s *State) bool {
