@@ -9,8 +9,8 @@ import "mc/model"
 // maxRounds bounds the work if the actions never come to rest.
 const maxRounds = 8
 
-// Persists reports whether p holds in s, and still holds after each step when the fair actions take turns on a copy
-// of s. It tries only this one schedule, and only the first value of each parameter.
+// Persists reports whether p holds in s, and still holds after each action when the fair actions take turns on a copy
+// of s. It tries only this one schedule.
 func Persists[S comparable](s *S, actions []model.Action[S], p func(*S) bool) bool {
 	if !p(s) {
 		return false
