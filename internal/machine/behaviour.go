@@ -54,7 +54,7 @@ func (m *Machine) Replay(b *Behaviour) error {
 	if len(b.States) != len(b.Labels)+1 {
 		return fmt.Errorf("%d states and %d steps", len(b.States), len(b.Labels))
 	}
-	if !slices.ContainsFunc(m.Init, func(s []byte) bool { return bytes.Equal(s, b.States[0]) }) {
+	if !m.isInitial(b.States[0]) {
 		return errors.New("step 0: the first state is not initial")
 	}
 	w := m.NewWorker()
@@ -67,8 +67,8 @@ func (m *Machine) Replay(b *Behaviour) error {
 		case evalErr.IsAssertion() && b.Failure != nil && i == b.Steps()-1:
 		case evalErr != nil:
 			return fmt.Errorf("step %d: %w", i+1, evalErr)
-		case blocked != nil:
-			return fmt.Errorf("step %d: %s: %s", i+1, m.Instance(b.States[i], l), blocked.Reason)
+		case blocked != "":
+			return fmt.Errorf("step %d: %s: %s", i+1, m.Instance(b.States[i], l), blocked)
 		case string(next) != string(b.States[i+1]):
 			return fmt.Errorf("step %d: %s leads to another state", i+1, m.Instance(b.States[i], l))
 		}

@@ -54,11 +54,6 @@ func (c *Condition) Has(instance InstanceKey) bool {
 	return slices.Contains(c.Labels, instance.Label) || slices.Contains(c.InstanceKeys, instance)
 }
 
-// Counts reports whether the condition covers any of the given instances.
-func (c *Condition) Counts(instances []InstanceKey) bool {
-	return slices.ContainsFunc(instances, c.Has)
-}
-
 // Conditions returns the machine's fairness conditions in declaration order. Some actions have one condition per
 // element of a collection. The elements are not known in advance, so such conditions are created only for the given
 // instance keys. Pass the keys of all instances that are enabled in the states of interest.

@@ -17,7 +17,7 @@ type stepFinder struct {
 // findersOf returns a pool of stepFinders, since each goroutine needs its own.
 func findersOf(m *Machine) *sync.Pool {
 	return &sync.Pool{New: func() any {
-		return &stepFinder{Worker: m.NewWorker(), from: m.newState(), to: m.newState(), steps: m.NewBatch(16)}
+		return &stepFinder{Worker: m.NewWorker(), from: m.NewState(), to: m.NewState(), steps: m.NewBatch(16)}
 	}}
 }
 

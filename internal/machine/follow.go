@@ -31,8 +31,8 @@ func (m *Machine) Follow(from []byte, steps []string) (*Behaviour, *StepError) {
 			return m.FailingStep(b, l), nil
 		case evalErr != nil:
 			return b, &StepError{Step: i + 1, Name: name, Why: evalErr.Error()}
-		case blocked != nil:
-			return b, &StepError{Step: i + 1, Name: name, Why: blocked.Reason}
+		case blocked != "":
+			return b, &StepError{Step: i + 1, Name: name, Why: blocked}
 		}
 		b.Append(l, next)
 	}

@@ -39,9 +39,7 @@ func ValidateStateType(t reflect.Type) error {
 // layoutOf returns the layout of the state type t. The error lists all fields that are
 // not allowed.
 func layoutOf(t reflect.Type) (layout, error) {
-	var errs []error
-	validateType(t, t.Name(), &errs)
-	if err := errors.Join(errs...); err != nil {
+	if err := validateType(t, t.Name()); err != nil {
 		return layout{}, err
 	}
 	if t.Kind() != reflect.Struct {
@@ -73,26 +71,26 @@ func layoutOf(t reflect.Type) (layout, error) {
 	return l, nil
 }
 
-// validateType appends an error for each part of t that is not flat data.
-func validateType(t reflect.Type, path string, errs *[]error) {
+// validateType returns an error for each part of t that is not flat data.
+func validateType(t reflect.Type, path string) error {
 	switch t.Kind() {
 	case reflect.Bool,
 		reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
 		reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+		return nil
 	case reflect.Array:
-		validateType(t.Elem(), path+"[]", errs)
+		return validateType(t.Elem(), path+"[]")
 	case reflect.Struct:
-		for i := range t.NumField() {
-			f := t.Field(i)
-			validateType(f.Type, path+"."+f.Name, errs)
+		var errs []error
+		for f := range t.Fields() {
+			errs = append(errs, validateType(f.Type, path+"."+f.Name))
 		}
+		return errors.Join(errs...)
 	case reflect.Int, reflect.Uint, reflect.Uintptr:
-		*errs = append(*errs, fmt.Errorf(
-			"state field %s: %s has the platform's size; want a sized integer such as %s8", path, t, t.Kind()))
-	default:
-		want := cmp.Or(instead[t.Kind()], "sized integers, booleans, arrays and structs of these")
-		*errs = append(*errs, fmt.Errorf("state field %s: %s is not allowed; want %s", path, describeKind(t), want))
+		return fmt.Errorf("state field %s: %s has the platform's size; want a sized integer such as %s8", path, t, t.Kind())
 	}
+	want := cmp.Or(instead[t.Kind()], "sized integers, booleans, arrays and structs of these")
+	return fmt.Errorf("state field %s: %s is not allowed; want %s", path, describeKind(t), want)
 }
 
 // instead maps kinds of types that a state cannot contain to a suggested replacement, for error messages.

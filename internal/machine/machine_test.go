@@ -136,11 +136,11 @@ func TestStepAgreesWithExpand(t *testing.T) {
 			if f != nil {
 				t.Fatal(f)
 			}
-			if string(next) != made[machine.Label(l)] || (why == nil) != (made[machine.Label(l)] != "") {
+			if string(next) != made[machine.Label(l)] || (why == "") != (made[machine.Label(l)] != "") {
 				t.Errorf("%s: got %x %v, want %x", m.Instance(nil, machine.Label(l)), next, why, made[machine.Label(l)])
 			}
-			if why != nil {
-				blocked[why.Reason] = true
+			if why != "" {
+				blocked[why] = true
 			}
 		}
 		s = append([]byte(nil), b.State(i%b.Len())...)

@@ -146,7 +146,7 @@ const notAbstractStep = "the last step is not a step of the abstract spec"
 
 // Map returns the abstract state for a state of m. It panics if the spec's mapping does.
 func (r *Refinement) Map(m *Machine, state []byte) []byte {
-	a := r.Abstract.newState()
+	a := r.Abstract.NewState()
 	r.mapTo(m.Scratch(state), a)
 	return a
 }

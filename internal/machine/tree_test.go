@@ -23,7 +23,7 @@ func TestSearch(t *testing.T) {
 			inConstraint, _ := w.InConstraint(states[visits])
 			for l := machine.Label(0); inConstraint && int(l) < m.Instances; l++ {
 				next, blocked, _ := w.Step(states[visits], l)
-				if blocked != nil {
+				if blocked != "" {
 					continue
 				}
 				i := slices.IndexFunc(states, func(s []byte) bool { return slices.Equal(s, next) })

@@ -130,37 +130,26 @@ func (w *Worker) findWriter(state []byte) *EvalError {
 	return &EvalError{Kind: Writes, Where: "a guard or effect", What: "it changes the state that the step starts from"}
 }
 
-// Blocker is the reason why a step is not enabled. Workers share blockers, so they must not be changed.
-type Blocker struct {
-	Reason string // a clause, such as "its guard is false"
-}
-
-// The possible blockers.
-var (
-	guardFalse     = &Blocker{Reason: "its guard is false"}
-	actionExcluded = &Blocker{Reason: "it is excluded by the settings"}
-)
-
 // Step returns the successor of state by one instance, or else why the instance is not enabled.
 // The successor is valid until the next call.
-func (w *Worker) Step(state []byte, by Label) (next []byte, blocked *Blocker, evalErr *EvalError) {
+func (w *Worker) Step(state []byte, by Label) (next []byte, blocked string, evalErr *EvalError) {
 	defer w.recoverEvalError(&evalErr)
 	i, at := w.Machine.Locate(by)
 	a := &w.Machine.Actions[i]
 	if a.Excluded {
-		return nil, actionExcluded, nil
+		return nil, "it is excluded by the settings", nil
 	}
 	w.call.begin(CallStep, int(by))
 	w.load(state)
 	if !a.Enabled(w.expansion.From, at) {
 		w.call.end()
-		return nil, guardFalse, nil
+		return nil, "its guard is false", nil
 	}
 	copyWords(w.step, w.from)
 	a.Apply(StatePtr(&w.step[0]), at)
 	w.call.end()
 	w.Machine.ClearPadding(w.step)
-	return Bytes(w.step), nil, nil
+	return Bytes(w.step), "", nil
 }
 
 // InConstraint reports whether state satisfies the spec's state constraint. Only such states are expanded.

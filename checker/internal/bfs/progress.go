@@ -1,7 +1,6 @@
 package bfs
 
 import (
-	"cmp"
 	"time"
 
 	"mc/checker/internal/engine"
@@ -12,7 +11,7 @@ func (s *search) watchProgress() (stop func()) {
 	if s.plan.Progress == nil {
 		return func() {}
 	}
-	done, tick := make(chan bool), time.Tick(cmp.Or(s.plan.ProgressEvery, time.Second))
+	done, tick := make(chan bool), time.Tick(s.plan.ProgressEvery)
 	go func() {
 		for {
 			select {

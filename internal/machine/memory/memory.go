@@ -51,13 +51,7 @@ const unlimited = 1<<63 - 1
 // Allocate returns zeroed words from the system, outside the Go heap. The garbage
 // collector does not scan them, and pages take no memory until they are used. It panics
 // with Exhausted if the system is out of memory. Use Release to free the words.
-func Allocate(words int) []uint64 {
-	w, err := allocate(words)
-	if err != nil {
-		panic(Exhausted{err})
-	}
-	return w
-}
+func Allocate(words int) []uint64 { return Extend(nil, words) }
 
 // Extend grows memory returned by Allocate. New words are zero. The memory may move, so
 // w must not be used afterwards. If the system is out of memory, it panics with

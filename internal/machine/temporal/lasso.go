@@ -16,8 +16,8 @@ func (m *Monitor) Violation(b Lasso) int {
 	if m.Initially {
 		beginsAt = beginsAt[:1]
 	}
-	for i := len(beginsAt) - 1; i >= 0; i-- {
-		if beginsAt[i] {
+	for i, begins := range slices.Backward(beginsAt) {
+		if begins {
 			return i
 		}
 	}
