@@ -297,7 +297,8 @@ func TestExploreBug(t *testing.T) {
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#fix[aria-checked=true]")`)
 	b.until(`document.querySelector("#steps").textContent.includes("BUG HDDS-17067.4")`)
 	b.open(serve(t, "all", "finding-5", "--fix", "ack-after-flush"), 1400)
-	b.until(`document.querySelector("#verdict.good")?.textContent.includes("in the scenario resent") && document.querySelector(".differs")`)
+	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("in the scenario resent") && document.querySelector(".differs")`)
+	b.until(`$("answer").textContent.includes("Still fails: ") && !$("answer").textContent.includes("New failure")`) // other known bugs
 }
 
 // TestOwnPath checks that the page names a violation when the user's own step reaches it, and not before.
@@ -494,7 +495,7 @@ func hostileSpec(label string) *model.Definition {
 	build := func(c *model.Config) *model.Spec[lamp] {
 		forget := !c.Fix("fix", label)
 		return &model.Spec[lamp]{
-			Init: []lamp{{}},
+			Init: []lamp{{}}, IgnoreDeadlocks: true,
 			Actions: []model.Action[lamp]{model.Act1("<script>", model.Values("by", label),
 				func(s *lamp, _ string) bool { return !s.On }, func(s *lamp, _ string) {
 					s.On, s.Used = forget, true
