@@ -51,6 +51,11 @@ func TestCases(t *testing.T) {
 			{"json", `"lanes": ?\[ ?"b1", ?"b2", ?"b3", ?"old", ?"new" ?\]`, 1},
 			{"json", `"from": ?"new", ?"to": ?"b3", ?"sent": ?2, ?"derived"`, 1},
 		},
+		"refcount": {
+			{"json", `"lanes": ?\[ ?"alice", ?"bob", ?"owner" ?\]`, 1},
+			{"txt dot svg", `4 owner:? Receive.*Kind: dec.* Freed false → true`, 1},
+			{"json", `"from": ?"alice", ?"to": ?"owner", ?"sent": ?1, ?"derived"`, 1}, // the inc that is overtaken
+		},
 		"k8s-130103": {
 			{"txt dot svg", `after step 7\b.* Cache.Job.Succeeded 0;? JobWatch \[\{Version: 1, Succeeded: 1\}\]`, 1},
 			{"txt dot svg", `\{Pod: 0, Phase: succeeded\}`, 2}, // sent and received
