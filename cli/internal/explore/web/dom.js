@@ -27,7 +27,7 @@ function make(tag, attributes, ...children) {
 // withBreaks lets a line break inside a long name, such as DeadNodeHandler.onMessage: after a dot or an underscore, or
 // between its words. Otherwise the browser would break the name at any letter.
 function withBreaks(text) {
-	const longName = /([\w.]{12,}|\.\w+)/, wordStart = /(?<=[._])(?=[A-Za-z])|(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/;
+	const longName = /([\w.]{18,}|\.\w+)/, wordStart = /(?<=[._])(?=[A-Za-z])|(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/;
 	const words = (name) => name.split(wordStart).flatMap((word) => [document.createElement("wbr"), word]).slice(1);
 	return text.split(longName).flatMap((part, i) => i % 2 ? words(part) : part); // the names are at the odd positions
 }
