@@ -208,13 +208,20 @@ func (b *tab) press(key, selector string) {
 	b.Fatalf("%s does not get the focus", selector)
 }
 
+// enter presses Enter once, and waits until the page has replaced the focused element.
+func (b *tab) enter() {
+	b.Helper()
+	b.press(kb.Enter, "*")
+	b.until(`document.activeElement === document.body`)
+}
+
 // TestKeyboard opens a bug, switches on its fix, goes back one step and takes another one, with keys alone.
 func TestKeyboard(t *testing.T) {
 	b := browser(t)
 	b.open(explorer(t), 1366)
 	b.until(`document.querySelector("#bugs a")`)
 	b.press(kb.Tab, `#bugs a[href="#spec=install-snapshot"]`)
-	b.press(kb.Enter, "body")
+	b.enter()
 	b.until(`document.querySelector("#verdict.bad")`)
 	b.press(kb.Tab, "#fix")
 	b.press(" ", "#fix")
@@ -228,7 +235,7 @@ func TestKeyboard(t *testing.T) {
 	b.press(kb.Enter, "#more[open] summary")
 	b.until(`document.querySelector("#possible button")`)
 	b.press(kb.Tab, "#possible li:last-child button")
-	b.press(kb.Enter, "body")
+	b.enter()
 	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length === %d && !document.querySelector("#stage .was")`, cure+1))
 	b.press(kb.Tab, ".step")
 	b.press(kb.ArrowUp, before)
