@@ -132,12 +132,12 @@ func TestSecuredServer(t *testing.T) {
 	t.Setenv("TEMPORAL_NAMESPACE", "team")
 	checkpoint := filepath.Join(t.TempDir(), "states")
 	search := "two-phase --timeout 5m --max-memory 1KiB --partitions 3 --checkpoint " + checkpoint
-	finished := countsIn(t, check(t, nowhere, "two-phase --max-depth 3", 20))
+	finished := checkJSON(t, nowhere, "two-phase --max-depth 3", 20)
 
 	t.Run("API key in a profile", func(t *testing.T) {
 		profile(fmt.Sprintf("address = %q\napi_key = %q\ntls.server_ca_cert_path = %q", keyed, secret, ca)).apply(t)
 		defer startWorkers(t, os.Args[0], "", 1, 0)()
-		wantIn(t, check(t, "", search+" --max-depth 3", 20), finished)
+		wantCounts(t, checkJSON(t, "", search+" --max-depth 3", 20), finished)
 	})
 	wantNoKey(t, storedText(t, plain, checkpoint))
 
@@ -186,9 +186,10 @@ func TestSecuredServer(t *testing.T) {
 				t.Fatalf("worker: got exit code %d, want 74 and one line:\n%s", code, message)
 			}
 			wantIn(t, message, c.want)
-			output := check(t, c.address, search, 20)
+			file := filepath.Join(t.TempDir(), "out.json")
+			output := check(t, c.address, search+" -o "+file, 20)
 			wantIn(t, output, c.want)
-			wantIn(t, output, finished)
+			wantCounts(t, searchIn(t, file), finished)
 			wantNoKey(t, message+output)
 		})
 	}

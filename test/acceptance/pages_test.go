@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/agnivade/levenshtein"
 )
 
 // TestPages runs all commands in README.md, AGENTS.md and docs and compares their output. It also
@@ -275,8 +277,8 @@ func (p *page) run(line string) (string, error) {
 }
 
 // console runs the commands of a block, which start with "$ ", and returns the block with
-// their current output. A line "..." in the expected output matches any lines. Such
-// output is compared but never updated. A test may fail if the output says so.
+// their current output. A line "..." in the expected output matches any lines. A
+// test may fail if the output says so.
 func (p *page) console(text string) string {
 	var now strings.Builder
 	for _, part := range strings.Split("\n"+text, "\n$ ")[1:] {
@@ -292,7 +294,9 @@ func (p *page) console(text string) string {
 		elided := strings.Contains("\n"+want, "\n...\n")
 		switch {
 		case elided && matches(got, want), got == want:
-		case *update && !elided:
+		case *update && elided:
+			want = elideLike(got, want)
+		case *update:
 			want = got
 		case editedSpec.MatchString(got) && slices.Equal(verdictLines(got), verdictLines(want)):
 		default:
@@ -353,6 +357,55 @@ func matches(text, pattern string) bool {
 		text = text[at+len(p):]
 	}
 	return true
+}
+
+// elideLike returns text with a line "..." wherever an older version of it has one. Each piece that it keeps begins and
+// ends with the lines that are most similar to those of the old piece.
+func elideLike(text, old string) string {
+	lines := slices.Collect(strings.Lines(text))
+	pieces := regexp.MustCompile(`(?m)^\.\.\.\n`).Split(old, -1)
+	for i, piece := range pieces {
+		oldLines := slices.Collect(strings.Lines(piece))
+		if len(oldLines) == 0 {
+			continue
+		}
+		if i > 0 {
+			lines = lines[mostSimilar(lines, oldLines[0], 0):]
+		}
+		end := len(lines)
+		if i < len(pieces)-1 {
+			end = min(end, mostSimilar(lines, oldLines[len(oldLines)-1], len(oldLines)-1)+1)
+		}
+		pieces[i], lines = strings.Join(lines[:end], ""), lines[end:]
+	}
+	return strings.Join(pieces, "...\n")
+}
+
+// mostSimilar returns the index of the line with the smallest edit distance to old, or 0 if there are no lines. Of
+// equally similar lines, it chooses the one nearest to the index near.
+func mostSimilar(lines []string, old string, near int) (best int) {
+	distance := func(i int) int {
+		return levenshtein.ComputeDistance(strings.TrimSpace(lines[i]), strings.TrimSpace(old))
+	}
+	offset := func(i int) int { return max(i-near, near-i) }
+	for i := range lines {
+		if cmp.Or(distance(i)-distance(best), offset(i)-offset(best)) < 0 {
+			best = i
+		}
+	}
+	return best
+}
+
+func TestElideLike(t *testing.T) {
+	const text = "head\n\none\ntwo\n  7 unique states,\n    all seen\n\nthree\nlast words\n"
+	for old, want := range map[string]string{
+		"...\ntwo\n  7 distinct states, seen\n\n...\n": "...\ntwo\n  7 unique states,\n    all seen\n\n...\n",
+		"heading\n\n...\nthree\nlast word\n":           "head\n\n...\nthree\nlast words\n",
+	} {
+		if got := elideLike(text, old); got != want {
+			t.Errorf("%q: got %q, want %q", old, got, want)
+		}
+	}
 }
 
 // link matches a relative link in Markdown.

@@ -16,9 +16,8 @@ func TestReading(t *testing.T) {
 		read         func(string) (counts, error)
 		want         counts // zero for an error
 	}{
-		{"mc", "  ✓ TCConsistent  holds\n\n  1,745,408 distinct states, 18,507,778 generated, depth 26; searched to its end\n",
-			readMC, counts{1745408, 18507778}},
-		{"mc broken over two lines", "  1,745,408 distinct states, 18,507,778\n    generated, depth 26\n", readMC, counts{1745408, 18507778}},
+		{"mc", `{"searches": [{"distinct": 288, "generated": 1146, "exhausted": true}]}`, readMC, counts{288, 1146}},
+		{"mc stops early", `{"searches": [{"distinct": 288, "generated": 1146}]}`, readMC, counts{}},
 		{"mc fails", "mc: no such spec\n", readMC, counts{}},
 		{"spin", "State-vector 20 byte, depth reached 10, errors: 0\n      288 states, stored\n\t     288 nominal states (stored-atomic)\n" +
 			"      858 states, matched\n     1146 transitions (= stored+matched)\n        0 atomic steps\n", readSPIN, counts{288, 1146}},
@@ -64,9 +63,9 @@ func TestMedians(t *testing.T) {
 	}
 }
 
-// fake returns a peer that runs a shell script.
+// fake returns a peer that runs a shell script, whose output has the format of Stateright.
 func fake(name, script string) peer {
-	return peer{name: name, checkInstalled: always, read: readMC, build: func(*workspace, benchModel) ([]string, error) {
+	return peer{name: name, checkInstalled: always, read: readStateright, build: func(*workspace, benchModel) ([]string, error) {
 		return []string{"sh", "-c", script}, nil
 	}}
 }
@@ -75,7 +74,7 @@ func fake(name, script string) peer {
 func TestPairs(t *testing.T) {
 	original := mc
 	defer func() { mc = original }()
-	mc = fake("mc", "echo 12 distinct states, 30 generated")
+	mc = fake("mc", "echo Done. states=30, unique=12")
 
 	absent := fake("absent", "")
 	absent.checkInstalled = func(*workspace) error { return errors.New("it is not installed") }
@@ -89,11 +88,11 @@ func TestPairs(t *testing.T) {
 		log    string
 		failed bool
 	}{
-		{"equal", []peer{fake("twin", "echo 12 distinct states, 30 generated")},
+		{"equal", []peer{fake("twin", "echo Done. states=30, unique=12")},
 			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"}, "round 2 of 2", false},
-		{"counts steps differently", []peer{fake("twin", "echo 12 distinct states, 40 generated")},
+		{"counts steps differently", []peer{fake("twin", "echo Done. states=40, unique=12")},
 			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 40"}, "twin counts 40 generated states, mc 30", false},
-		{"another graph", []peer{fake("twin", "echo 13 distinct states, 30 generated")},
+		{"another graph", []peer{fake("twin", "echo Done. states=30, unique=13")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "twin has 13 distinct states, mc has 12: not the same graph, not compared", true},
 		{"fails", []peer{fake("twin", "echo out of memory >&2; exit 3")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: exit status 3: out of memory", true},
@@ -101,7 +100,7 @@ func TestPairs(t *testing.T) {
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "no counts in its output, which ends: hello", true},
 		{"says that it lacks the model", []peer{fake("twin", "exit 77")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: skipped: it does not have the model", false},
-		{"absent", []peer{absent, fake("twin", "echo 12 distinct states, 30 generated")},
+		{"absent", []peer{absent, fake("twin", "echo Done. states=30, unique=12")},
 			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"}, "absent: skipped: it is not installed", false},
 		{"no twin of the model", []peer{other},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: mc, round 2 of 2", false},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"mc/model/result"
 )
 
 // peer is a checker to compare with mc.
@@ -83,13 +86,21 @@ func inEnvironment(name string) func(*workspace) error {
 func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
-		return append([]string{w.mc, "check", "--quiet", "--spec", m.spec, "--set", set}, flags...), nil
+		return append([]string{w.mc, "check", "--quiet", "--out", "json=-", "--spec", m.spec, "--set", set}, flags...), nil
 	}
 }
 
-var mcCounts = regexp.MustCompile(`(?P<distinct>[\d,]+) distinct states, (?P<generated>[\d,]+)\s+generated`)
-
-func readMC(output string) (counts, error) { return parseCounts(mcCounts, output) }
+// readMC returns the counts in the JSON output of mc, which must contain one complete search.
+func readMC(output string) (counts, error) {
+	var d struct{ Searches []result.Counts }
+	if err := json.Unmarshal([]byte(output), &d); err != nil {
+		return counts{}, fmt.Errorf("its output is not JSON: %w", err)
+	}
+	if len(d.Searches) != 1 || !d.Searches[0].Exhausted {
+		return counts{}, errors.New("its output is not one complete search")
+	}
+	return counts{d.Searches[0].Distinct, d.Searches[0].Generated}, nil
+}
 
 // buildBreadthFirstSPIN builds the search of SPIN that finds shortest traces, as mc does.
 func buildBreadthFirstSPIN(w *workspace, m benchModel) ([]string, error) {

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -12,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dustin/go-humanize"
+	"mc/model/result"
 )
 
 // TestMain turns the test program into the command if MC_CLIFFS is set.
@@ -37,7 +39,7 @@ func disk(u usage) float64   { return u.disk }
 type command struct {
 	args      string
 	code      int
-	states    int64
+	states    uint64
 	interrupt bool // send SIGINT after a second
 }
 
@@ -118,10 +120,10 @@ func (c command) run(b *testing.B) usage {
 	if err != nil {
 		b.Fatal(err)
 	}
-	var out strings.Builder
-	cmd := exec.Command(program, strings.Fields("check -q --workers 1 "+c.args)...)
+	var out, stderr bytes.Buffer
+	cmd := exec.Command(program, strings.Fields("check -q -o json=- --workers 1 "+c.args)...)
 	cmd.Dir, cmd.Env = b.TempDir(), append(os.Environ(), "MC_CLIFFS=1", "GOMAXPROCS=1")
-	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	defer os.RemoveAll(cmd.Dir)
 	if err := cmd.Start(); err != nil {
 		b.Fatal(err)
@@ -131,9 +133,12 @@ func (c command) run(b *testing.B) usage {
 		defer timer.Stop()
 	}
 	u := wait(cmd)
-	states := " " + humanize.Comma(c.states) + " distinct"
-	if code := cmd.ProcessState.ExitCode(); code != c.code || !strings.Contains(out.String(), states) {
-		b.Fatalf("%s: got exit code %d, want %d and%s states:\n%s", c.args, code, c.code, states, &out)
+	var d struct{ Searches []result.Counts }
+	if err := json.Unmarshal(out.Bytes(), &d); err != nil || len(d.Searches) == 0 {
+		b.Fatalf("%s: got no search: %v\n%s", c.args, err, &stderr)
+	}
+	if code, states := cmd.ProcessState.ExitCode(), d.Searches[0].Distinct; code != c.code || states != c.states {
+		b.Fatalf("%s: got exit code %d and %d states, want %d and %d\n%s", c.args, code, states, c.code, c.states, &stderr)
 	}
 	return u
 }
