@@ -37,9 +37,9 @@ func (w *whatIf) actions() []model.Action[State] {
 	return []model.Action[State]{
 		model.Act("ElectionTimeout", (*State).electionTimesOut, (*State).changeToCandidate).
 			Fair(model.Weak).When(w.leaderMayDie),
-		model.Act("WorkerSticks", func(s *State) bool { return !s.WorkerStuck }, (*State).stopWorker).
+		model.Act("WorkerSticks", func(s *State) bool { return !s.WorkerStuck }, (*State).injectStuckWorker).
 			When(w.workerMayStick),
-		model.Act("LeaderDies", func(s *State) bool { return s.LeaderAlive }, (*State).stopLeader).
+		model.Act("LeaderDies", func(s *State) bool { return s.LeaderAlive }, (*State).injectLeaderDeath).
 			When(w.leaderMayDie),
 	}
 }
