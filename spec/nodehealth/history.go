@@ -1,18 +1,22 @@
 package nodehealth
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // History records what has happened to a datanode. Ozone has no such data, and no step depends on it. The properties
 // need it, because a record may rightly be missing: the datanode was gone, and has not reported the replica since.
 type History struct {
-	Registered  bool    // it is up, and has registered since it returned
-	Accepted    bool    // it is up, and the server has accepted a registration or a heartbeat since it returned
-	Back        bool    // a report was applied since it is Accepted, or it has resumed its heartbeats without registering
-	Erased      Erasure // how the server has removed records since it is Back; zero once it has all of them again
-	Contact     bool    // it has sent a request since it was last marked DEAD
-	HealedByICR bool    // an incremental report has restored some of its erased records
-	Protected   bool    // it is in maintenance, which began while no DEAD_NODE event of it was pending
-	Window      Window  // only with the setting measure-windows
+	Registered  bool       // it is up, and has registered since it returned
+	Accepted    bool       // it is up, and the server has accepted a registration or a heartbeat since it returned
+	Back        bool       // a report was applied since it is Accepted, or it has resumed its heartbeats without registering
+	Erased      Erasure    // how the server has removed records since it is Back; zero once it has all of them again
+	Records     Containers // the server's records after the last heartbeat, health check, report or recorded Erasure
+	Contact     bool       // it has sent a request since it was last marked DEAD
+	HealedByICR bool       // an incremental report has restored some of its erased records
+	Protected   bool       // it is in maintenance, which began while no DEAD_NODE event of it was pending
+	Window      Window     // only with the setting measure-windows
 }
 
 // Erasure is the removal of the record of a replica on a datanode that is back. The zero value is none.
@@ -82,7 +86,7 @@ func (h *History) heartbeatAccepted(next Request) {
 // reportApplied updates the History after a report. before has the server's earlier records.
 func (d *DN) reportApplied(before Containers) {
 	h := &d.History
-	h.Back = h.Accepted
+	h.Back, h.Records = h.Accepted, d.Replicas
 	if d.Replicas.Contains(d.Disk) {
 		h.Erased = Erasure{}
 	} else if h.Erased != (Erasure{}) && before.Empty() && !d.Replicas.Empty() {
@@ -90,29 +94,57 @@ func (d *DN) reportApplied(before Containers) {
 	}
 }
 
-// watched returns an effect of DeadNodeHandler that also records in the History what it erases. So the properties see
-// a removal wherever it is in the effect.
+// watched returns an effect of DeadNodeHandler that also records in the History what it erases. endRemoval does the same.
+// So the properties see a removal wherever it is in the effect, even if a fix merges steps.
 func watched(effect func(*State)) func(*State) {
 	return func(s *State) {
-		h, before := s.Handler, s.DN[s.Handler.Node].Replicas
 		effect(s)
-		s.DN[h.Node].handlerStepped(&h, before)
+		s.recordErasure(s.Handler.Observed)
 	}
 }
 
 // watchedEach is watched for an effect with a container.
 func watchedEach(effect func(*State, Container)) func(*State, Container) {
 	return func(s *State, c Container) {
-		h, before := s.Handler, s.DN[s.Handler.Node].Replicas
 		effect(s, c)
-		s.DN[h.Node].handlerStepped(&h, before)
+		s.recordErasure(s.Handler.Observed)
 	}
 }
 
-func (d *DN) handlerStepped(h *Handler, before Containers) {
-	if d.History.Back && !d.Replicas.Contains(before.Intersect(d.Disk)) {
-		d.History.Erased = Erasure{h.Cause, h.Observed}
+// removalEnds records the last erasure of DeadNodeHandler. If it has begun the removal in this step, it observes the
+// datanode now.
+func (r *rules) removalEnds(s *State) {
+	s.recordErasure(cmp.Or(s.Handler.Observed, r.observe(&s.DN[s.Handler.Node])))
+}
+
+// recordErasure attributes to DeadNodeHandler the records that its datanode has lost since the History last saw them.
+func (s *State) recordErasure(observed Observed) {
+	if observed == 0 { // the removal has not begun, or has ended
+		return
 	}
+	d := &s.DN[s.Handler.Node]
+	if d.newlyErased() {
+		d.History.Erased = Erasure{s.Handler.Cause, observed}
+	}
+	d.History.Records = d.Replicas
+}
+
+// newlyErased reports whether the datanode is back, and has lost records since the History last saw them.
+func (d *DN) newlyErased() bool {
+	return d.History.Back && !d.Replicas.Contains(d.History.Records.Intersect(d.Disk))
+}
+
+// erasure returns how the server has removed records of a datanode that is back, also if another thread than
+// DeadNodeHandler has just done it.
+func (r *rules) erasure(d *DN) Erasure {
+	cause := DiedBeforeReturn
+	if d.History.Registered && !d.History.Contact {
+		cause = DiedAfterRegistration
+	}
+	if d.newlyErased() { // unreachable: only an edit of the spec adds such a thread
+		return Erasure{cause, r.observe(d)}
+	}
+	return d.History.Erased
 }
 
 // markedDead records the transition to DEAD, and returns the cause of its event.
