@@ -25,8 +25,12 @@ import (
 	"time"
 
 	enums "go.temporal.io/api/enums/v1"
+	"go.temporal.io/api/workflowservice/v1"
 	"go.temporal.io/sdk/client"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 )
 
 // secret is a part of every API key in the tests.
@@ -239,4 +243,39 @@ func storedText(t *testing.T, server, checkpoint string) string {
 		t.Fatal(err)
 	}
 	return text.String()
+}
+
+// quotingServer accepts GetSystemInfo and one more method. It refuses other requests, and quotes the API key.
+type quotingServer struct{ accepted string }
+
+func (q quotingServer) handle(_ any, stream grpc.ServerStream) error {
+	if method, _ := grpc.MethodFromServerStream(stream); strings.HasSuffix(method, "/GetSystemInfo") || strings.HasSuffix(method, q.accepted) {
+		return stream.SendMsg(&workflowservice.GetSystemInfoResponse{}) // an empty message is valid for any type
+	}
+	return status.Errorf(codes.InvalidArgument, "refused %q", metadata.ValueFromIncomingContext(stream.Context(), "authorization"))
+}
+
+// TestQuotedKey checks that no error shows the API key, whether the server quotes it while connecting or later.
+func TestQuotedKey(t *testing.T) {
+	settings{"API_KEY": secret, "TLS": "false"}.apply(t)
+	for _, accepted := range []string{"/Nothing", "/DescribeTaskQueue"} {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		server := grpc.NewServer(grpc.UnknownServiceHandler(quotingServer{accepted}.handle))
+		go server.Serve(listener) //nolint:errcheck // it ends with Stop
+		defer server.Stop()
+		address := listener.Addr().String()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // only a worker that hangs reaches it
+		defer cancel()
+		worker, _ := command(ctx, os.Args[0], address, "worker").CombinedOutput()
+		search := "two-phase --max-memory 1KiB --checkpoint " + filepath.Join(t.TempDir(), "states")
+		for _, output := range []string{check(t, address, search, 20), string(worker)} {
+			wantIn(t, output, "(API key)")
+			if strings.Contains(output, secret) {
+				t.Errorf("got the key in:\n%s", output)
+			}
+		}
+	}
 }
