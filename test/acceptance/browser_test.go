@@ -161,27 +161,32 @@ var buildPages = sync.OnceValue(func() error {
 	return os.WriteFile(filepath.Join(bin, "first.html"), first, 0o666)
 })
 
-var bugs = []string{"append-window", "bcsid-map", "install-snapshot", "node-health"}
-
 // TestFirstScreens opens each bug, switches on its fix and reopens the link, on a desktop and on a phone.
 // The page lacks the model checker: readers see all of this without waiting for it.
 func TestFirstScreens(t *testing.T) {
 	b := browser(t)
 	url := strings.Replace(explorer(t), "page.html", "first.html", 1)
 	for _, width := range []int64{1366, 390} {
-		for _, bug := range bugs {
+		for _, e := range bugSpecs() {
+			shownFirst := []string{"#answer", "#fix"}
+			if m, err := e.Machine(model.Selection{}); err == nil && m.Spec.Picture != nil {
+				shownFirst = append(shownFirst, "#stage .picture")
+			}
 			b.open(url, width)
-			b.click(fmt.Sprintf(`#bugs a[href="#spec=%s"]`, bug))
+			b.click(fmt.Sprintf(`#bugs a[href="#spec=%s"]`, e.Name))
 			b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
 			b.fits()
-			visible(b, "#lead", "#answer", "#fix", "#stage .picture")
+			visible(b, append(shownFirst, "#lead")...)
 
 			// The same place becomes green, and shows the first step that differs.
 			b.click("#fix")
 			b.until(`document.querySelector("#verdict.good") && document.querySelector("#fix[aria-checked=true]")`)
 			b.fits()
-			visible(b, "#answer", "#fix", "#stage .was", "#stage .picture")
-			b.until(`document.querySelector(".differs.good[aria-current]")`)
+			b.until(`document.querySelector(".differs.good[aria-current], #instead")`)
+			if valueOf[bool](b, `document.querySelector(".differs") !== null`) { // otherwise the fix disables a step
+				shownFirst = append(shownFirst, "#stage .was")
+			}
+			visible(b, shownFirst...)
 
 			const shown = `document.querySelector("main").textContent`
 			link, want := valueOf[string](b, "location.href"), valueOf[string](b, shown)
