@@ -1,3 +1,5 @@
+//go:build !race
+
 #include "textflag.h"
 
 // func prefetch(slots *uint64, at []int)

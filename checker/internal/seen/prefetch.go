@@ -1,3 +1,5 @@
+//go:build (amd64 || arm64) && !race
+
 package seen
 
 // prefetch starts loading the cache lines of the given slots. It does not wait for
