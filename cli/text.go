@@ -55,5 +55,5 @@ func (t textWriter) definition(indent, column int, term string, parts ...string)
 
 // isTerminal reports whether f is a terminal that can move its cursor.
 func isTerminal(f *os.File) bool {
-	return term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb"
+	return term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" && enableEscapes(f)
 }
