@@ -6,14 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/test/testenv"
 	"mc/modeltest"
 	"mc/spec/classic/diehard"
 )
 
 func TestJugs(t *testing.T) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("needs python3")
-	}
+	testenv.Need(t, "python3", "--version") // macOS and Windows may only have a stub of that name
 	c := modeltest.Drive(t, diehard.Definition, modeltest.ProcessAdapter[diehard.State]{
 		Process: modeltest.StartProcess(t, exec.Command("python3", "testdata/jugs.py")),
 		Compare: []string{"Small", "Big"},

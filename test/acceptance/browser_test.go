@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/story"
 )
@@ -36,20 +37,17 @@ type tab struct {
 
 func browser(t *testing.T) *tab {
 	t.Helper()
-	var program string
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "chrome-headless-shell"} {
+	program := "chromium"
+	for _, name := range []string{program, "chromium-browser", "google-chrome", "chrome-headless-shell"} {
 		if path, err := exec.LookPath(name); err == nil {
 			program = path
 			break
 		}
 	}
-	if program == "" {
-		t.Skip("Chromium is not installed")
-	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program))
-	if os.Geteuid() == 0 {
-		options = append(options, chromedp.NoSandbox)
-	}
+	testenv.Need(t, program, "--version")
+	// The sandbox cannot start as root, nor under the AppArmor rules of Ubuntu 23.10 and later, which GitHub's runners have:
+	// see issue 12096 of actions/runner-images. The tests open only pages of mc.
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewExecAllocator(ctx, options...)

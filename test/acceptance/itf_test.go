@@ -2,19 +2,18 @@ package acceptance
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"mc/internal/test/testenv"
 )
 
 // TestQuintReadsITF reads traces with the parser of Quint. It needs Node.js, and the package
 // @informalsystems/quint in NODE_PATH.
 func TestQuintReadsITF(t *testing.T) {
 	const load = `const itf = require("@informalsystems/quint/dist/src/itf"), ir = require("@informalsystems/quint/dist/src/ir/IRprinting");`
-	if err := exec.Command("node", "-e", load).Run(); err != nil {
-		t.Skip("Quint is not installed: ", err)
-	}
+	testenv.Need(t, "node", "-e", load)
 	for args, want := range map[string]string{
 		"dekker": `"Line", List("looking", "looking"), "Turn", 0, ` +
 			`"mbt::actionTaken", "Retry", "mbt::nondetPicks", Rec("proc", variant("Some", 1))`,

@@ -20,6 +20,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"mc/cli"
+	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/spec"
 )
@@ -75,6 +76,10 @@ func specSets() map[string][]*model.Definition {
 type tests struct{ *testing.M }
 
 func (t tests) Run() int {
+	testenv.Isolate()
+	for _, name := range []string{"SPECS", "CLOCK", "STUCK", "SAY_STARTED"} { // the tests pass them to mc
+		os.Unsetenv(name)
+	}
 	dir, err := os.MkdirTemp("", "mc")
 	if err != nil {
 		panic(err)

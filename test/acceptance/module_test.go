@@ -92,7 +92,7 @@ func TestRename(t *testing.T) {
 		"go mod vendor",
 		"go vet -mod=vendor ./...",
 		"go test -mod=vendor ./cmd/mc",
-		"go test -C test/acceptance -run 'TestPages/README|TestPinned' .", // README.md has a program that imports the module
+		"go test -C test/acceptance -run 'TestPages/(README|gocode)|TestPinned' .", // their programs import the module
 	} {
 		if _, err := output(dir, "sh", "-c", line); err != nil {
 			t.Fatal(err)
@@ -144,9 +144,7 @@ func TestPinned(t *testing.T) {
 
 // TestGitIsUntouched checks that a checkpoint changes nothing in .git, also if the program was built in a clean repository.
 func TestGitIsUntouched(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("Git is not installed")
-	}
+	testenv.Need(t, "git", "--version")
 	t.Parallel()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(repository, "examples/template"))); err != nil {

@@ -267,6 +267,8 @@ func (p *page) run(line string) (string, error) {
 		line = cmp.Or(p.patched, "mc") + " " + rest
 	} else if line == "go build -o mc ./cmd/mc" {
 		line = "ln -s " + filepath.Join(bin, "mc") + " mc"
+	} else if line == "go get "+module+"@latest" { // as .ci/rename writes it; test this checkout, not a release
+		line = fmt.Sprintf("go mod edit -require=%s@v0.0.0 -replace=%[1]s=../mc", module)
 	}
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = p.dir

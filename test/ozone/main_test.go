@@ -12,6 +12,8 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
+
+	"mc/internal/test/testenv"
 )
 
 // reproductions lists everything that test/ozone/run runs. Each spec has a file with its part.
@@ -53,6 +55,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
+	testenv.Isolate()
 	flag.Usage = func() { fmt.Fprint(os.Stderr, usage) }
 	flag.Parse()
 	var err error

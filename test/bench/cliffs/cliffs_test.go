@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"mc/internal/test/testenv"
 	"mc/model/result"
 )
 
@@ -22,6 +23,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("MC_CLIFFS") != "" {
 		main()
 	}
+	testenv.Isolate()
 	m.Run()
 }
 
