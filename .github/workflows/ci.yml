@@ -1,4 +1,4 @@
-# Searches the specs of the four bugs, runs go test on Linux, macOS and Windows, and all other tests on Linux.
+# Searches the specs of the four bugs, runs the README's commands on Linux, macOS and Windows, and all other tests on Linux.
 name: ci
 on:
   push:
@@ -12,7 +12,8 @@ jobs:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     - run: go build -o /tmp/mc ./cmd/mc
     - run: .ci/invariants /tmp/mc results # JUnit files, and the graphs of violations
     - run: /tmp/mc bugs -o results/bugs/ # the graphs of the known bugs
@@ -31,7 +32,14 @@ jobs:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
+    - name: go run ./cmd/mc check
+      shell: bash
+      run: |
+        # The violations are expected, so they get no annotations.
+        GITHUB_ACTIONS=false go run ./cmd/mc check 2>&1 | tee "$RUNNER_TEMP/output" || true
+        grep -q '^exit status 12' "$RUNNER_TEMP/output"
     - run: go test ./...
   gate:
     runs-on: ubuntu-latest
@@ -39,17 +47,20 @@ jobs:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     - uses: actions/setup-java@v4
       with:
         distribution: temurin
         java-version: 17
-    - run: .ci/run
+    - uses: temporalio/setup-temporal@v0
+    - run: .ci/run # installs the other tools
   long:
     runs-on: ubuntu-latest
     steps:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     - run: .ci/long

@@ -14,7 +14,8 @@ jobs:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     - uses: actions/setup-java@v4
       with:
         distribution: temurin

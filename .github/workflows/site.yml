@@ -18,7 +18,8 @@ jobs:
     - uses: actions/checkout@v4
     - uses: actions/setup-go@v5
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     - run: mkdir site && go run ./cmd/mc explore --out site/index.html
     - uses: actions/upload-pages-artifact@v3
       with:
