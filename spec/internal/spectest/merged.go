@@ -15,7 +15,9 @@ import (
 func CheckMergedSteps(t *testing.T, e *model.Definition, on model.Selection, threads ...[]string) {
 	t.Helper()
 	m := machinetest.New(t, e, on)
-	invariants := slices.DeleteFunc(m.Safety(m.Requested(nil)), func(p int) bool { return m.Properties[p].Step == nil })
+	invariants := slices.DeleteFunc(m.Safety(m.Requested(nil)), func(p int) bool {
+		return m.Properties[p].Step == nil || m.Properties[p].Of != nil
+	})
 	w, graph := m.NewWorker(), reachableSteps(t, m)
 	var extend func(first, last string, thread, taken []string)
 	extend = func(first, last string, thread, taken []string) {
