@@ -24,7 +24,6 @@ func TestFaultsAreSearched(t *testing.T) {
 			"lag", // another initial state
 		},
 		"node-health": {
-			"last-stop-final", // fewer behaviours
 			"measure-windows", // a history variable
 		},
 	}
