@@ -24,6 +24,7 @@ func TestPersists(t *testing.T) {
 			s.Net.Clear()
 		}
 	})
+	atZero := func(s *requests) bool { return s.Timer == 0 }
 	group := func(action string) []model.Fairness {
 		return []model.Fairness{{Name: "server", Strength: model.Weak, Actions: []string{action}}}
 	}
@@ -43,7 +44,7 @@ func TestPersists(t *testing.T) {
 		"a long timer":                 {model.Spec[requests]{Actions: actions{count, expire}}, false},
 		"no end and no loop":           {model.Spec[requests]{Actions: actions{count}}, false},
 		"a loop up to the view":        {model.Spec[requests]{Actions: actions{count}, View: func(s *requests) { s.Timer = 0 }}, true},
-		"a loop beyond the constraint": {model.Spec[requests]{Actions: actions{blink}, Constraint: func(s *requests) bool { return s.Timer == 0 }}, false},
+		"a loop beyond the constraint": {model.Spec[requests]{Actions: actions{blink}, Constraint: atZero}, false},
 	} {
 		var s requests
 		s.Net.Add(1)
