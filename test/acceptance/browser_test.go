@@ -149,8 +149,8 @@ var buildPages = sync.OnceValue(func() error {
 	if err != nil {
 		return err
 	}
-	if len(page) > 5_000_000 {
-		return fmt.Errorf("the page has %d bytes, want at most 5,000,000", len(page))
+	if limit := 4_600_000 + 100_000*len(bugSpecs()); len(page) > limit {
+		return fmt.Errorf("the page has %d bytes, want at most %d", len(page), limit)
 	}
 	first := checkerInPage.ReplaceAll(page, []byte("${1}0${2}${3}"))
 	if len(first) > len(page)/2 {
