@@ -134,7 +134,7 @@ func (d *DN) newlyErased() bool {
 	return d.History.Back && !d.Replicas.Contains(d.History.Records.Intersect(d.Disk))
 }
 
-// erasure returns how the server has removed records of a datanode that is back, also if another thread than
+// erasure returns how the server has removed records of a datanode that is back, even if another thread than
 // DeadNodeHandler has just done it.
 func (r *rules) erasure(d *DN) Erasure {
 	cause := DiedBeforeReturn
