@@ -83,6 +83,16 @@ func (h *History) heartbeatAccepted(next Request) {
 	h.Back = h.Back || !h.Registered && next == Heartbeat
 }
 
+// reportTaken counts a report as applied if the server has its replicas already. So a fix may skip such a report.
+func (d *DN) reportTaken(report Report) {
+	if d.Replicas.Contains(report.Of) {
+		d.History.Back = d.History.Accepted
+	}
+}
+
+// isBack reports whether the datanode is Back, or waits for no report because a fix has not queued one.
+func (d *DN) isBack() bool { return d.History.Back || d.settled() }
+
 // reportApplied updates the History after a report. before has the server's earlier records.
 func (d *DN) reportApplied(before Containers) {
 	h := &d.History
@@ -131,7 +141,7 @@ func (s *State) recordErasure(observed Observed) {
 
 // newlyErased reports whether the datanode is back, and has lost records since the History last saw them.
 func (d *DN) newlyErased() bool {
-	return d.History.Back && !d.Replicas.Contains(d.History.Records.Intersect(d.Disk))
+	return d.isBack() && !d.Replicas.Contains(d.History.Records.Intersect(d.Disk))
 }
 
 // erasure returns how the server has removed records of a datanode that is back, even if another thread than

@@ -94,6 +94,7 @@ func dequeue(s *State, n Node) (report Report, waited Ticks) {
 	report, waited = d.ReportQueue.Pop(), d.QueueWait
 	d.QueueWait = 0
 	story.Receive(s, "%v of %v", report, n)
+	d.reportTaken(report)
 	return report, waited
 }
 
