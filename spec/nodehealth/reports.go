@@ -89,6 +89,7 @@ func (r *rules) enqueue(s *State, n Node, report Report) {
 }
 
 // dequeue removes the oldest report of n from the queue. It returns it, and how long it was the first in the queue.
+// For the properties a report is pending only while it is queued, so call dequeue in the step that applies the report.
 func dequeue(s *State, n Node) (report Report, waited Ticks) {
 	d := &s.DN[n]
 	report, waited = d.ReportQueue.Pop(), d.QueueWait
