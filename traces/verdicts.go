@@ -32,7 +32,7 @@ func resultText(r *result.Result) string {
 		text += ", but reachable in another scenario"
 	}
 	if r.Pruned > 0 {
-		text += " within the constraint (" + plain.Count(r.Pruned, "state") + " pruned)"
+		text += " within the constraint"
 	}
 	text = plain.Join(", ", text, assumption(r))
 	if hasLength(r) {
