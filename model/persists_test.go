@@ -24,6 +24,19 @@ func TestPersists(t *testing.T) {
 			s.Net.Clear()
 		}
 	})
+	leap := model.Do("Leap", func(s *requests) { s.Timer += 1 << 12 }).Fair(model.Weak)
+	// retry counts in the first message, up to limit. It would stall if the clock wrapped around.
+	retry := func(limit uint8) actions {
+		return actions{model.ActOn("Retry", net, func(s *requests, _ uint8) bool { return s.Timer+1<<12 > s.Timer },
+			func(s *requests, r uint8) {
+				s.Timer += 1 << 12
+				s.Net.Clear()
+				if r < 40 {
+					s.Net.Add(min(r+1, limit))
+				}
+			}).Fair(model.Weak)}
+	}
+	hide := func(s *requests) { s.Timer = 0 }
 	atZero := func(s *requests) bool { return s.Timer == 0 }
 	group := func(action string) []model.Fairness {
 		return []model.Fairness{{Name: "server", Strength: model.Weak, Actions: []string{action}}}
@@ -43,7 +56,10 @@ func TestPersists(t *testing.T) {
 		"a loop that must be left":     {model.Spec[requests]{Actions: actions{blink, answer.Fair(model.Weak)}}, false},
 		"a long timer":                 {model.Spec[requests]{Actions: actions{count, expire}}, false},
 		"no end and no loop":           {model.Spec[requests]{Actions: actions{count}}, false},
-		"a loop up to the view":        {model.Spec[requests]{Actions: actions{count}, View: func(s *requests) { s.Timer = 0 }}, true},
+		"a loop up to the view":        {model.Spec[requests]{Actions: actions{count}, View: hide}, true},
+		"a loop by overflow":           {model.Spec[requests]{Actions: actions{leap}}, false},
+		"a hidden clock, and an end":   {model.Spec[requests]{Actions: retry(40), View: hide}, false},
+		"a hidden clock, and a loop":   {model.Spec[requests]{Actions: retry(30), View: hide}, true},
 		"a loop beyond the constraint": {model.Spec[requests]{Actions: actions{blink}, Constraint: atZero}, false},
 	} {
 		var s requests
