@@ -48,6 +48,15 @@ func (s *Set[E, W]) Add(e E) { s.bits |= s.bit(e) }
 // Remove removes e.
 func (s *Set[E, W]) Remove(e E) { s.bits &^= s.bit(e) }
 
+// RemoveFunc removes the elements for which p is true. The set changes only after the last call of p.
+func (s *Set[E, W]) RemoveFunc(p func(E) bool) {
+	kept := *s
+	for e := range s.All() {
+		kept.Put(e, !p(e))
+	}
+	*s = kept
+}
+
 // Put adds e if member is true, and removes it otherwise.
 func (s *Set[E, W]) Put(e E, member bool) {
 	if member {
@@ -93,7 +102,7 @@ func (s Set[E, W]) Any(p func(E) bool) bool { return !s.Every(func(e E) bool { r
 // String returns text like {a, b}.
 func (s Set[E, W]) String() string { return "{" + joined(s.All()) + "}" }
 
-// All yields the elements in ascending order.
+// All yields the elements in ascending order, as they were when All was called. The loop may change the set.
 func (s Set[E, W]) All() iter.Seq[E] {
 	return func(yield func(E) bool) {
 		for b := uint64(s.bits); b != 0; b &= b - 1 {

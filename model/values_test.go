@@ -2,7 +2,9 @@ package model
 
 import (
 	"cmp"
+	"iter"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"testing"
 )
@@ -222,5 +224,104 @@ func TestFunctions(t *testing.T) {
 		{1, 2, 3}, {1, 3, 2}, {2, 1, 3}, {2, 3, 1}, {3, 1, 2}, {3, 2, 1},
 	}; !slices.Equal(got, want) {
 		t.Errorf("got permutations %v, want %v", got, want)
+	}
+}
+
+type testedCollection interface {
+	All() iter.Seq[uint8]
+	Len() int
+	RemoveFunc(func(uint8) bool)
+}
+
+// TestChangesInLoops applies random operations to each collection and to a slice, also in nested loops over All.
+func TestChangesInLoops(t *testing.T) {
+	const capacity = 8
+	var (
+		seq Seq[uint8, [capacity]uint8]
+		bag Bag[uint8, [capacity]uint8]
+		set Set[uint8, uint8]
+	)
+	sorted := func(s []uint8) []uint8 { return slices.Sorted(slices.Values(s)) }
+	for name, c := range map[string]struct {
+		testedCollection
+		add, remove func(uint8)
+		normal      func([]uint8) []uint8
+		equals      func([]uint8) bool
+	}{
+		"Seq": {&seq, seq.Push, func(v uint8) { seq.Remove(seq.Index(v)) }, slices.Clone[[]uint8],
+			func(s []uint8) bool { return seq == SeqOf[[capacity]uint8](s...) }},
+		"Bag": {&bag, bag.Add, bag.Remove, sorted, func(s []uint8) bool { return bag == BagOf[[capacity]uint8](s...) }},
+		"Set": {&set, set.Add, set.Remove, func(s []uint8) []uint8 { return slices.Compact(sorted(s)) },
+			func(s []uint8) bool { return set == SetOf[uint8, uint8](s...) }},
+	} {
+		random := rand.New(rand.NewPCG(1, 1))
+		var want []uint8
+		var change func(depth int)
+		change = func(depth int) {
+			v, before := uint8(random.IntN(capacity)), slices.Clone(want)
+			switch op, at := random.IntN(6), slices.Index(want, v); {
+			case op == 0 && depth < 2:
+				var got []uint8
+				for e := range c.All() {
+					got = append(got, e)
+					change(depth + 1)
+				}
+				if !slices.Equal(got, before) {
+					t.Fatalf("%s: the loop got %v, want %v", name, got, before)
+				}
+			case op == 1: // the predicate reads the collection
+				c.RemoveFunc(func(e uint8) bool { return e%3 == v%3 && c.Len() == len(before) })
+				want = slices.DeleteFunc(want, func(e uint8) bool { return e%3 == v%3 })
+			case op == 2 && at >= 0:
+				c.remove(v)
+				want = slices.Delete(want, at, at+1)
+			case len(want) < capacity:
+				c.add(v)
+				want = c.normal(append(want, v))
+			}
+			if !c.equals(want) {
+				t.Fatalf("%s: got %v, want %v", name, c.testedCollection, want)
+			}
+		}
+		for range 2000 {
+			change(0)
+		}
+	}
+}
+
+func TestLoopsDoNotAllocate(t *testing.T) {
+	if got := testing.AllocsPerRun(10, func() {
+		seq, bag, set := SeqOf[[8]uint8, uint8](1, 2), BagOf[[8]uint8, uint8](1, 2), SetOf[uint8, uint8](1)
+		for v := range bag.All() {
+			seq.Push(v)
+		}
+		for v := range seq.All() {
+			bag.Add(v)
+		}
+		for i, v := range seq.Indexed() {
+			seq.Put(i, v+1)
+		}
+		seq.RemoveFunc(set.Has)
+		bag.RemoveFunc(set.Has)
+		set.RemoveFunc(bag.Has)
+	}); got != 0 {
+		t.Errorf("got %v allocations, want 0", got)
+	}
+}
+
+func TestIndexedAfterRemoval(t *testing.T) {
+	q := SeqOf[[8]uint8, uint8](1, 2, 3)
+	defer func() {
+		if r := recover(); r == nil || q.Len() != 1 {
+			t.Errorf("got the panic %v with %v, want one after the second removal", r, q)
+		}
+	}()
+	for _, leave := range []bool{true, false} {
+		for i := range q.Indexed() {
+			q.Remove(i)
+			if leave {
+				break
+			}
+		}
 	}
 }

@@ -154,8 +154,7 @@ func (s *State) Send(p Packet, room int) {
 // Forget removes the messages that no longer make a difference: those of older terms, and
 // answers to a server that is no longer a candidate or leader. This leaves fewer states.
 func (s *State) Forget() {
-	network := s.Network // a copy, since the loop removes messages
-	for p := range network.All() {
+	s.Network.RemoveFunc(func(p Packet) bool {
 		to := &s.Server[p.To]
 		switch {
 		case p.Term > to.Term: // keep it: it will make the receiver a follower
@@ -163,7 +162,8 @@ func (s *State) Forget() {
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,
 			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match: // acknowledged before
-			s.Network.Remove(p)
+			return true
 		}
-	}
+		return false
+	})
 }
