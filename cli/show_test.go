@@ -5,6 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"mc/internal/test/machinetest"
 	"mc/model"
 	"mc/model/story"
 )
@@ -33,5 +34,22 @@ package s`
 	const want = "There are two ways:\n\n 1. Up.\n 2. Down.\n\nRun\n\n    mc check s\n    mc show s\n\n"
 	if !strings.Contains(got, want) || strings.Contains(got, "Files") || strings.Contains(got, "s.go") {
 		t.Errorf("got:\n%s\nwant this, and no section Files:\n%s", got, want)
+	}
+}
+
+func TestShowListsDefaults(t *testing.T) {
+	e := model.Define("s", "", func(c *model.Config) *model.Spec[machinetest.Grid] {
+		c.Bool("slow", false, "the disk is slow")
+		return &model.Spec[machinetest.Grid]{Init: []machinetest.Grid{{}}}
+	}).With(story.About{Scenarios: []story.Scenario{{Name: "stall", Default: true, Set: story.Settings{"slow": true}}}})
+	if _, got := runCommand([]*model.Definition{e}, "show", "--full"); !strings.Contains(got, "Settings\n  slow=false") {
+		t.Errorf("got:\n%s\nwant the default slow=false", got)
+	}
+}
+
+func TestCoverageOfSimulation(t *testing.T) {
+	_, got := runCommand([]*model.Definition{machinetest.GridDefinition(2, nil)}, "check", "--simulate", "2", "--coverage")
+	if !strings.Contains(got, "successors generated") {
+		t.Errorf("got:\n%s\nwant a column of generated successors", got)
 	}
 }
