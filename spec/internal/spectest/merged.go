@@ -11,7 +11,7 @@ import (
 
 // CheckMergedSteps checks that each required step invariant also holds for up to three consecutive steps of one
 // thread, taken as one step. A fix that merges them only removes interleavings, so it must violate no safety property.
-// Each thread is a list of action names.
+// Each thread is a list of action names. An edit may merge or rename some of them, but the test fails if nothing is left to check.
 func CheckMergedSteps(t *testing.T, e *model.Definition, on model.Selection, threads ...[]string) {
 	t.Helper()
 	m := machinetest.New(t, e, on)
@@ -19,6 +19,7 @@ func CheckMergedSteps(t *testing.T, e *model.Definition, on model.Selection, thr
 		return m.Properties[p].Step == nil || m.Properties[p].Of != nil
 	})
 	w, graph := m.NewWorker(), reachableSteps(t, m)
+	checked := false
 	var extend func(first, last string, thread, taken []string)
 	extend = func(first, last string, thread, taken []string) {
 		for _, s := range graph[last] {
@@ -26,6 +27,7 @@ func CheckMergedSteps(t *testing.T, e *model.Definition, on model.Selection, thr
 				continue
 			}
 			merged := append(slices.Clip(taken), s.action)
+			checked = checked || len(merged) > 1 && len(invariants) > 0
 			found, evalErr := w.CheckStep([]byte(first), []byte(s.to), invariants)
 			if evalErr != nil {
 				t.Fatal(evalErr)
@@ -44,6 +46,9 @@ func CheckMergedSteps(t *testing.T, e *model.Definition, on model.Selection, thr
 		for state := range graph {
 			extend(state, state, thread, nil)
 		}
+	}
+	if !checked {
+		t.Errorf("%+v: no merged steps were checked; want a step invariant, and consecutive actions in one of %v", on, threads)
 	}
 }
 
