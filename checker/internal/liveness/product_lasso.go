@@ -46,7 +46,8 @@ func (x *product) states(p prefix, satisfied temporal.Obligations) []stateID {
 		to := x.at(node)
 		for _, a := range x.arrivals.items[x.levelStarts[i]:] {
 			from := x.at(a.node)
-			if from.caseIndex == to.caseIndex && x.g.hasEdge(from.state, to.state) && x.automaton.Suffice(x.next(a.automatonState, to.state), satisfied) {
+			isPredecessor := from.caseIndex == to.caseIndex && x.g.hasEdge(from.state, to.state)
+			if isPredecessor && x.automaton.Suffice(x.next(a.automatonState, to.state), satisfied) {
 				satisfied = x.automaton.Before(a.automatonState, x.nodeValues(node), satisfied)
 				states[i], node = from.state, a.node
 				break
