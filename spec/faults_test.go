@@ -19,9 +19,9 @@ func TestFaultsAreSearched(t *testing.T) {
 			"crash-if-snapshot-has-all", // fewer crashes
 		},
 		"install-snapshot": {
-			"pre-ratis-1481",                     // other code
-			"f-accepts-all", "notifications-win", // fewer behaviours
-			"lag", // another initial state
+			"pre-ratis-1481",                            // other code
+			"follower-accepts-all", "notifications-win", // fewer behaviours
+			"commit-lags", // another initial state
 		},
 		"node-health": {
 			"measure-windows", // a history variable

@@ -15,7 +15,7 @@ type whatIf struct {
 
 func readWhatIf(c *model.Config) whatIf {
 	return whatIf{
-		batch: Index(c.Int("batch", 1, 1, maxEntries, "largest number of entries in an AppendEntries request")),
+		batch: Index(c.Int("batch-size", 1, 1, maxEntries, "largest number of entries in an AppendEntries request")),
 		mostEarlyTimeouts: uint8(c.Int("early-timeouts", 0, 0, 2,
 			"number of requests that may time out before they reach the follower")),
 		workerMayStick: c.Bool("stuck-worker", false, "the follower's log worker may hang in an access to the disk"),
