@@ -22,6 +22,7 @@ import (
 //
 //	spec        the name of the spec
 //	command     the arguments of mc, to run in place of the recipe; this file may be missing
+//	env         environment variables for the commands, such as MC_LONG=1; this file may be missing
 //	exit        the exit code of that command; this file may be missing
 //	first       a regular expression for the first line of the output; this file may be missing
 //	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
@@ -60,6 +61,7 @@ func TestRegressions(t *testing.T) {
 			for _, command := range commands {
 				cmd := exec.Command(command[0], command[1:]...)
 				cmd.Dir = repository
+				cmd.Env = append(cmd.Environ(), strings.Fields(fields["env"])...)
 				var stderr strings.Builder // follows the output, so that a progress line is never the first line
 				cmd.Stderr = &stderr
 				if out, err := cmd.Output(); err != nil || len(commands) == 1 {
@@ -104,7 +106,7 @@ func applyEdits(t *testing.T, archive *txtar.Archive) (fields map[string]string,
 	fields, replace := map[string]string{}, map[string]string{}
 	for _, f := range archive.Files {
 		switch text := string(f.Data); f.Name {
-		case "spec", "command", "exit", "first", "want":
+		case "spec", "command", "env", "exit", "first", "want":
 			fields[f.Name] = strings.TrimSpace(text)
 		default:
 			original := filepath.Join(repository, f.Name)
