@@ -46,7 +46,7 @@ func TestRegressions(t *testing.T) {
 				t.Skip("the edits fit; set MC_REGRESSIONS=1 to run the recipe")
 			}
 			program := filepath.Join(t.TempDir(), "mc")
-			if _, err := output(repository, "go", "build", "-overlay", overlay, "-o", program, "./cmd/mc"); err != nil {
+			if _, err := output(repository, "go", "build", "-ldflags=-w", "-overlay", overlay, "-o", program, "./cmd/mc"); err != nil {
 				t.Fatal(err)
 			}
 			name := fields["spec"]
