@@ -360,7 +360,7 @@ func TestHonest(t *testing.T) {
 
 // flawedFixes has a fix that always removes the violation of Bounded. The setting flaw selects what else is wrong.
 var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Small]) {
-	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock", "old", "added", "witness", "never")
+	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock", "old", "added", "witness", "never", "asserts", "hangs")
 	fixed, other := c.Fix("stop", ""), c.OptionalFix("other", "")
 	is := func(n uint8) func(*Small) bool { return func(s *Small) bool { return s.N == n } }
 	if fixed {
@@ -375,6 +375,10 @@ var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Sma
 		s.Properties = append(s.Properties, below("Zero", 1))
 	case "witness":
 		s.Properties = append(s.Properties, model.Reachable("Three", is(3)))
+	case "asserts":
+		s.Actions = append(s.Actions, model.Do("Look", func(s *Small) { model.Assert(s.N < 2, "it is small") }))
+	case "hangs":
+		s.Actions = []model.Action[Small]{model.Do("Wake", func(s *Small) { s.N = 1 }).When(fixed), model.Do("Poll", func(*Small) {})}
 	case "never":
 		s.Properties = append(s.Properties, model.Reachable("Nine", is(9)))
 	}
@@ -402,6 +406,18 @@ func TestBannerOfFix(t *testing.T) {
 			t.Errorf("%s: got %q, green=%v, want %q", flaw, text, green, failure)
 		}
 	}
+}
+
+// TestPageExplains checks the cell of an assertion that a fix repairs, and the explanations of a hang.
+func TestPageExplains(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "fixes")
+	b.open(url+"#spec=flawed&set.flaw=asserts", 1400)
+	b.until(`[...document.querySelectorAll("tr")].some((row) => /it is small.*never/.test(row.textContent))`)
+	b.open(url+"#spec=flawed&property=NoDeadlock&set.flaw=hangs", 1400)
+	b.until(`document.querySelector("#answer")?.textContent.includes("Poll is enabled, but changes nothing")`)
+	b.click("#fix")
+	b.until(`document.querySelector("#answer")?.textContent.includes("Wake is now possible")`)
 }
 
 // TestOneSpec opens the page of one spec, which starts with its counterexample.
