@@ -38,7 +38,7 @@ func TestCases(t *testing.T) {
 		},
 		"fix-hangs --fix on": {{"txt dot svg", `5 WriteMarker:? Disk.Logs\[2\].Records 0 → 1`, 1}},
 		"rwmutex":            {{"txt", `settings: buffer=1, events=3`, 1}, {"txt dot svg", `9 registrar:? CallLock`, 1}},
-		"duplicates":         {{"txt", `QueueGoes is violated`, 1}},
+		"duplicates":         {{"txt", `✗ QueueGoes is violated`, 1}},
 		"lease": {
 			{"json", `"lanes": ?\[ ?"", ?"A", ?"B", ?"manager" ?\]`, 1},
 			{"txt dot svg", `\b1 A:? Ask:? .* 3 manager:? Decide.* 4 Tick.* 8 A:? Hear`, 1},
