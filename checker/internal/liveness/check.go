@@ -13,17 +13,17 @@ import (
 // a violation, but not that the property holds.
 type check struct {
 	*Property
-	ctx      context.Context
-	declared *conditionSet // the fairness conditions of the spec
-	searched searchedGraph
-	edges    *Graph // the edges between the nodes of searched: g, or a graph that is derived from g
-	memory   *account
-	result   result.Result // updated as the check proceeds, so a verdict survives if time or memory runs out later
+	ctx       context.Context
+	declared  *conditionSet // the fairness conditions of the spec
+	searched  searchedGraph // selects the nodes
+	nodeEdges *Graph        // stores their edges; for leads-to, it is the state graph g itself
+	memory    *account
+	result    result.Result // updated as the check proceeds, so a verdict survives if time or memory runs out later
 }
 
 // newCheck returns a check on the subgraph of p. The caller must close it.
 func (p *Property) newCheck(ctx context.Context) *check {
-	c := &check{Property: p, ctx: ctx, declared: p.declaredConditions(), edges: p.g, memory: &account{budget: &p.g.Budget}}
+	c := &check{Property: p, ctx: ctx, declared: p.declaredConditions(), nodeEdges: p.g, memory: &account{budget: &p.g.Budget}}
 	c.searched = subgraph{c}
 	return c
 }

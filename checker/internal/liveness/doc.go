@@ -33,6 +33,8 @@
 //   - A monitor recognizes the violations of a formula. A simple monitor, as for leads-to, tests each state on its own:
 //     can a violation begin there, and can it continue there?
 //   - A node is a vertex of the graph from stage 1. With a simple monitor, it is a state.
+//   - A state is unexpanded if its edges are unknown, because it is outside the constraint or the search ended early.
+//   - A view (Spec.View) hides fields of a state. A step that changes only hidden fields is a self-loop.
 //   - A condition is a weak or strong fairness condition. An edge takes a condition if the condition contains the edge's
 //     label. A condition is enabled in a state if an outgoing edge takes it.
 //   - A class is a set of edge labels that belong to the same action and the same conditions.

@@ -84,7 +84,7 @@ func (x *product) shortenPrefix(l *lassoSearch) temporal.Obligations {
 		if p.steps >= best.steps() || x.ctx.Err() != nil {
 			break
 		}
-		if stay := x.stutteringAfter(a); l.component[a.node] != 0 && stay.Accepted() && !l.mustLeave(l.g, x.state(a.node)) {
+		if stay := x.stutteringAfter(a); l.component[a.node] != 0 && stay.Accepted() && !l.conditions.mustLeave(l.g, x.state(a.node)) {
 			*best, enough = lasso{prefix: p}, stay.Satisfied()
 			break
 		}

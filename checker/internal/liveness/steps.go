@@ -19,12 +19,12 @@ func (c *check) checkSteps() error {
 	return c.checkFormula()
 }
 
-// dropSatisfyingSteps removes from c.edges the steps that satisfy the property's step predicate (Step in
+// dropSatisfyingSteps removes from c.nodeEdges the steps that satisfy the property's step predicate (Step in
 // [machine.Property]). A counterexample's loop may use only the remaining edges. Its prefix may still use any edge,
 // because such a violation can begin in any state. If ctx ends, some edges are missing. The monitor must be simple.
 func (c *check) dropSatisfyingSteps() error {
 	g := c.g
-	c.edges = g.derive()
+	c.nodeEdges = g.derive()
 	w, only := g.m.NewWorker(), []int{c.index}
 	from, to := g.m.NewState(), g.m.NewState()
 	var targets []seen.Ref
@@ -42,8 +42,8 @@ func (c *check) dropSatisfyingSteps() error {
 				targets, labels = append(targets, seen.Ref(target)), append(labels, g.classes[class].label)
 			}
 		}
-		c.edges.append(state, targets, labels)
-		c.memory.chargeOther(c.edges.Bytes())
+		c.nodeEdges.append(state, targets, labels)
+		c.memory.chargeOther(c.nodeEdges.Bytes())
 	}
 	return nil
 }
