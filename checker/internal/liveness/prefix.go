@@ -60,7 +60,7 @@ func (s prefixSearch) expand(v visit, position uint32) {
 
 // reach adds the visits of a state that is reached before the violation has begun: it may begin there, or later.
 func (s prefixSearch) reach(state stateID, parent uint32) {
-	if s.begins(state) && !s.beginsAnywhere { // if it can begin anywhere, one visit stands for both
+	if s.begins(state) && !s.beginsAnywhere { // if every node is a root, as for []<>q, one visit stands for both
 		s.visits.add(inViolation(state), parent)
 	}
 	if !s.monitor.Initially {
