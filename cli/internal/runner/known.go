@@ -94,12 +94,13 @@ func (p *Plan) judge(b story.Bug) result.Bug {
 // KnownBugs plans the search for each of the given known bugs, as [Query.Bug] does, and passes it to run, which must set
 // the verdict. It returns the plans in the given order, or the first error in planning.
 //
-// The bugs that the report's patch is meant to fix run first. If none of them occurs, the given fixes replace the patch,
-// which is then not added for the bugs that remain after it: it could hide a bug, or have one of its own. If it is
+// The bugs that the report's patch is meant to fix run first. If there are some and none occurs, the given fixes replace
+// the patch, which is then not added for the bugs that remain after it: it could hide a bug, or have one of its own. If it is
 // undecided whether they occur, these bugs are undecided too.
 func (q Query) KnownBugs(e *model.Definition, bugs []story.Bug, release story.Scenario, run func(*Plan)) ([]*Plan, error) {
 	plans := make([]*Plan, len(bugs))
-	needsPatch, undecided := len(bugs) < len(e.Bugs), false
+	hasTarget := slices.ContainsFunc(bugs, func(b story.Bug) bool { return isTarget(e, b) })
+	needsPatch, undecided := !hasTarget || len(bugs) < len(e.Bugs), false
 	for _, targets := range []bool{true, false} {
 		for i, b := range bugs {
 			if isTarget(e, b) != targets {
@@ -145,6 +146,11 @@ func (r *Runner) FindRemaining(ctx context.Context, p *Plan) error {
 			finder.Options.Behaviours = nil
 		}
 		finder.Run(ctx, own)
+		for _, s := range own.Searches {
+			if s.Size != nil {
+				s.Size.CanUseDisk = false // these searches get no checkpoint
+			}
+		}
 	})
 	r.hang = finder.hang
 	var ids []string
