@@ -35,7 +35,7 @@ func About(e *model.Definition, b story.Bug) string {
 	var source string
 	switch {
 	case b.Source == story.Ours:
-		source = "in no report"
+		source = "no report is known"
 	case IsReported(e, b) && len(b.RemainsAfter) > 0 && e.Bug != "":
 		source = e.Bug + " says that this bug remains after its patch"
 	case b.Source != "":
