@@ -5,23 +5,36 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io/fs"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"mc/cli"
 	"mc/internal/test/testenv"
 	"mc/model/result"
 )
 
+// statusFile is where a command leaves a copy of /proc/self/status, in its working directory.
+const statusFile = "status"
+
 // TestMain turns the test program into the command if MC_CLIFFS is set.
 func TestMain(m *testing.M) {
 	if os.Getenv("MC_CLIFFS") != "" {
-		main()
+		code := cli.Main(specs)
+		status, err := os.ReadFile("/proc/self/status")
+		if err == nil {
+			err = os.WriteFile(statusFile, status, 0o666)
+		}
+		if err != nil {
+			log.Fatal(err)
+		}
+		os.Exit(code)
 	}
 	testenv.Isolate()
 	m.Run()
@@ -142,10 +155,26 @@ func (c command) run(b *testing.B) usage {
 	if code, states := cmd.ProcessState.ExitCode(), d.Searches[0].Distinct; code != c.code || states != c.states {
 		b.Fatalf("%s: got exit code %d and %d states, want %d and %d\n%s", c.args, code, states, c.code, c.states, &stderr)
 	}
+	u.memory = peakMemory(b, cmd.Dir)
 	return u
 }
 
-// wait waits for a command that has just started, and returns what it has used.
+// peakMemory returns the peak resident bytes of the command that has run in dir. It does not use Rusage.Maxrss, which
+// Linux starts at the parent's peak: after the case long-trace, the benchmark would measure itself.
+func peakMemory(b *testing.B, dir string) float64 {
+	status, err := os.ReadFile(filepath.Join(dir, statusFile))
+	if err != nil {
+		b.Fatal(err)
+	}
+	_, peak, _ := strings.Cut(string(status), "VmHWM:")
+	var kib float64
+	if _, err := fmt.Sscan(peak, &kib); err != nil {
+		b.Fatalf("got no VmHWM in %q", status)
+	}
+	return kib * 1024
+}
+
+// wait waits for a command that has just started, and returns the time and the disk space that it has used.
 func wait(cmd *exec.Cmd) (u usage) {
 	started, done := time.Now(), make(chan error)
 	go func() { done <- cmd.Wait() }()
@@ -158,14 +187,13 @@ func wait(cmd *exec.Cmd) (u usage) {
 			state := cmd.ProcessState
 			u.wall = time.Since(started).Seconds()
 			u.cpu = (state.UserTime() + state.SystemTime()).Seconds()
-			u.memory = float64(state.SysUsage().(*syscall.Rusage).Maxrss << 10)
 			u.disk = max(u.disk, bytesIn(cmd.Dir))
 			return u
 		}
 	}
 }
 
-// bytesIn returns the size of the files in a folder, apart from those that vanish meanwhile.
+// bytesIn returns the size of the files in a directory, apart from those that vanish meanwhile.
 func bytesIn(dir string) (n float64) {
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil && info.Mode().IsRegular() {

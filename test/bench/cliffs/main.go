@@ -11,16 +11,16 @@ import (
 	"mc/model"
 )
 
-func main() {
-	os.Exit(cli.Main([]*model.Definition{
-		model.Define("clients", "one temporal property for each client", clients),
-		model.Define("counter", "a long counterexample", counter),
-		model.Define("deep", "thousands of narrow levels", deep),
-		model.Define("dials", "one large strongly connected component", dials),
-		model.Define("jobs", "small states, and a violation in the last level", jobs),
-		model.Define("mail", "fairness for each message in a bag", mail),
-		model.Define("miner", "a quick search whose counterexample is slow to explain", miner),
-		model.Define("voters", "a symmetric set of eight members", voters),
-		model.Define("wide", "large states in which few bits vary", wide),
-	}))
+var specs = []*model.Definition{
+	model.Define("clients", "one temporal property for each client", clients),
+	model.Define("counter", "a long counterexample", counter),
+	model.Define("deep", "thousands of narrow levels", deep),
+	model.Define("dials", "one large strongly connected component", dials),
+	model.Define("jobs", "small states, and a violation in the last level", jobs),
+	model.Define("mail", "fairness for each message in a bag", mail),
+	model.Define("miner", "a quick search whose counterexample is slow to explain", miner),
+	model.Define("voters", "a symmetric set of eight members", voters),
+	model.Define("wide", "large states in which few bits vary", wide),
 }
+
+func main() { os.Exit(cli.Main(specs)) }
