@@ -203,10 +203,6 @@ func (x *randomSpec) selectedChecks(c choice) (all []trueCheck) {
 // checksOf returns the checks that show a known bug in a release, which may be the zero value.
 func (x *randomSpec) checksOf(b story.Bug, c choice, release story.Scenario) (all []trueCheck) {
 	fixes := switchesNamed(slices.Concat(c.fixes, release.Fixes)...)
-	occurs := func(target story.Bug) bool { return isTarget(target) && x.occurs(target, c, release) }
-	if b.RemainsAfter != nil && slices.ContainsFunc(x.about.Bugs, occurs) {
-		fixes |= patch
-	}
 	for _, s := range mapSlice(b.Scenarios, x.scenario) {
 		if on := fixes.with(s.Set).with(release.Set); on == on.with(s.Set) {
 			all = append(all, trueCheck{x.property(b.Properties[0]), on.with(c.set), x.graph(on.with(c.set))})

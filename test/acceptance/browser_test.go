@@ -286,6 +286,11 @@ func TestKnownBugs(t *testing.T) {
 	b.until(`document.querySelector("#answer strong").textContent.includes("in the scenario recon.")`)
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
+
+	// HDDS-17067.4 is always searched with the patch. Only the column whose fixes lack the patch has to say so.
+	b.open(serve(t, "all", "node-health", "--fix", "recheck-heartbeat-age"), 1400)
+	b.until(`[...document.querySelectorAll("#known tr")].some(row => row.textContent.startsWith("HDDS-17067.4") &&
+		row.cells[1].textContent === "✗ found" && row.cells[2].textContent === "✓ not found with the report's patch added")`)
 }
 
 // TestCure checks that a replay that cannot go on offers the steps that the fix takes instead.

@@ -30,7 +30,8 @@ func FixIsOn(b story.Bug, c setting.Configuration) bool {
 // IsReported reports whether a known bug is described by the report that its spec models.
 func IsReported(e *model.Definition, b story.Bug) bool { return b.Source == "" || b.Source == e.Bug }
 
-// About returns what a spec says about a known bug: where it is reported, how it is known, and its fix.
+// About returns what a spec says about a known bug: where it is reported, how it is known, its fix, and the fixes
+// that [Query.Bug] switches on to show it.
 func About(e *model.Definition, b story.Bug) string {
 	var source string
 	switch {
@@ -45,7 +46,15 @@ func About(e *model.Definition, b story.Bug) string {
 	if len(b.Fix) > 0 {
 		fix = "its fix is" + Flag("fix", b.Fix...)
 	}
-	return plain.Join("; ", source, b.Evidence.String(), fix)
+	return plain.Join("; ", source, b.Evidence.String(), fix, SearchedWith(b))
+}
+
+// SearchedWith names the fixes that [Query.Bug] adds for a known bug, or returns "" if it adds none.
+func SearchedWith(b story.Bug) string {
+	if len(b.RemainsAfter) == 0 {
+		return ""
+	}
+	return "searched with" + Flag("fix", b.RemainsAfter...)
 }
 
 // IsUnlisted reports whether the report's patch is on in m, and no known bug lists the check of a property. If such a
@@ -91,82 +100,66 @@ func (p *Plan) judge(b story.Bug) result.Bug {
 	return bug
 }
 
-// KnownBugs plans the search for each of the given known bugs, as [Query.Bug] does, and passes it to run, which must set
-// the verdict. It returns the plans in the given order, or the first error in planning.
+// FindRemaining searches for each known bug, and sets p.Known. A spec can pass its default checks and still have known
+// bugs, because of added fixes, or because a bug needs another scenario. A passing verdict must not hide these bugs.
+// FindRemaining does nothing unless p has the default checks, and they have passed.
 //
-// The bugs that the report's patch is meant to fix run first. If there are some and none occurs, the given fixes replace
-// the patch, which is then not added for the bugs that remain after it: it could hide a bug, or have one of its own. If it is
-// undecided whether they occur, these bugs are undecided too.
-func (q Query) KnownBugs(e *model.Definition, bugs []story.Bug, release story.Scenario, run func(*Plan)) ([]*Plan, error) {
-	plans := make([]*Plan, len(bugs))
-	hasTarget := slices.ContainsFunc(bugs, func(b story.Bug) bool { return isTarget(e, b) })
-	needsPatch, undecided := !hasTarget || len(bugs) < len(e.Bugs), false
-	for _, targets := range []bool{true, false} {
-		for i, b := range bugs {
-			if isTarget(e, b) != targets {
-				continue
-			}
-			dropsPatch := !needsPatch && slices.Contains(b.RemainsAfter, "on")
-			if dropsPatch {
-				b.RemainsAfter = slices.DeleteFunc(slices.Clone(b.RemainsAfter), func(fix string) bool { return fix == "on" })
-			}
-			p, err := q.Bug(e, b, release)
-			if err != nil {
-				return nil, err
-			}
-			run(p)
-			plans[i] = p
-			if verdict := p.Bugs[0].Verdict; targets {
-				needsPatch, undecided = needsPatch || verdict == result.Found, undecided || verdict == result.NotDecided
-			} else if dropsPatch && undecided {
-				p.Bugs[0].Verdict, p.Searches = result.NotDecided, nil
-			}
-		}
-	}
-	return plans, nil
-}
-
-// FindRemaining sets p.Known, if p has the default checks and they have passed. A bug that is found while its fix is off
-// is an expected failure. Any other search that does not pass joins the plan, so that it counts for the exit code and
-// every format shows it. FindRemaining returns the errors of [Query.Bug].
+// Finding a bug whose fix is off is an expected failure. Any other search that does not pass is appended to p.Searches,
+// so that it counts for the exit code and every format shows it. FindRemaining returns the errors of [Query.Bug].
 func (r *Runner) FindRemaining(ctx context.Context, p *Plan) error {
 	if !p.IsDefault() || !p.Passed() {
 		return nil
 	}
-	finder := Runner{Options: r.Options, Begin: r.Begin}
-	finder.Options.Checkpoint, finder.Options.StopAt = "", checker.StopAtFirst
-	plans, err := p.Query.KnownBugs(p.Definition, p.Definition.Bugs, story.Scenario{}, func(own *Plan) {
-		b := p.judge(own.bugs[0])
-		if b.Verdict == result.NotFound && len(b.RemainsAfter) == 0 { // the default checks include its checks
-			own.Bugs, own.Searches = []result.Bug{b}, nil
-			return
+	var known []result.Bug
+	var unexpected []result.Search
+	var ids []string // of the bugs whose searches have ended unexpectedly
+	for _, b := range p.Definition.Bugs {
+		if bug := p.judge(b); bug.Verdict == result.NotFound { // the default checks include all its checks
+			known = append(known, bug)
+			continue
 		}
-		finder.Options.Behaviours = []int{} // an expected failure needs no trace
-		if FixIsOn(b.Bug, own.Searches[0].Config) {
-			finder.Options.Behaviours = nil
+		own, err := r.searchWithGivenFixes(ctx, p, b)
+		if err != nil {
+			return err
 		}
-		finder.Run(ctx, own)
-		for _, s := range own.Searches {
-			if s.Size != nil {
-				s.Size.CanUseDisk = false // these searches get no checkpoint
-			}
-		}
-	})
-	r.hang = finder.hang
-	var ids []string
-	for _, own := range plans {
-		b, unexpected := own.Bugs[0], own.unexpected()
-		p.Known, p.Searches = append(p.Known, b), append(p.Searches, unexpected...)
-		if b.Verdict == result.Found && FixIsOn(b.Bug, b.Search.Config) {
+		bug := own.Bugs[0]
+		known = append(known, bug)
+		unexpected = append(unexpected, own.unexpected()...)
+		switch {
+		case bug.Verdict == result.Found && FixIsOn(b, bug.Search.Config):
 			p.Notes = append(p.Notes, b.ID+" is found although its fix is on")
-		} else if len(unexpected) > 0 {
+		case len(own.unexpected()) > 0:
 			ids = append(ids, b.ID)
 		}
 	}
+	p.Known, p.Searches = known, append(p.Searches, unexpected...)
 	if ids != nil {
 		p.Notes = append(p.Notes, "in the search for "+strings.Join(ids, ", "))
 	}
-	return err
+	return nil
+}
+
+// searchWithGivenFixes searches for a known bug with exactly the fixes of p, and returns the bug's own plan.
+func (r *Runner) searchWithGivenFixes(ctx context.Context, p *Plan, b story.Bug) (*Plan, error) {
+	b.RemainsAfter = nil // the user's own fix may replace the report's patch, so the patch must not be added
+	own, err := p.Query.Bug(p.Definition, b, story.Scenario{})
+	if err != nil {
+		return nil, err
+	}
+	finder := Runner{Options: r.Options, Begin: r.Begin, hang: r.hang}
+	finder.Options.Checkpoint = "" // that file belongs to the search of the default checks
+	finder.Options.StopAt = checker.StopAtFirst
+	if !FixIsOn(b, own.Searches[0].Config) {
+		finder.Options.Behaviours = []int{} // an expected failure needs no trace
+	}
+	finder.Run(ctx, own)
+	r.hang = finder.hang
+	for _, s := range own.Searches {
+		if s.Size != nil {
+			s.Size.CanUseDisk = false // so that mc does not advise --checkpoint
+		}
+	}
+	return own, nil
 }
 
 // unexpected returns the searches for a known bug that neither pass nor fail as expected. A limit does not matter once
