@@ -312,8 +312,8 @@ func (p *page) console(text string) string {
 var (
 	// editedSpec matches the output for the four bugs. An edit of their specs may change counts, steps and line numbers
 	// without failing a test.
-	editedSpec  = regexp.MustCompile(`(?m)^[✓✗] [a-z-]+ +[A-Z]+-\d+ `)
-	verdictLine = regexp.MustCompile(`(?m)^[✓✗?] [^:\n]*`)
+	editedSpec  = regexp.MustCompile(`(?m)^[✓◐✗] [a-z-]+ +[A-Z]+-\d+ `)
+	verdictLine = regexp.MustCompile(`(?m)^[✓◐✗?] [^:\n]*`)
 )
 
 func verdictLines(text string) []string { return verdictLine.FindAllString(text, -1) }
