@@ -17,18 +17,10 @@ import (
 
 // This file contains what searches say about known bugs.
 
-// isTarget reports whether the report's patch is meant to fix a known bug.
-func isTarget(e *model.Definition, b story.Bug) bool {
-	return IsReported(e, b) && len(b.RemainsAfter) == 0
-}
-
 // FixIsOn reports whether a known bug has a fix, and every part of that fix is on in c.
 func FixIsOn(b story.Bug, c setting.Configuration) bool {
 	return len(b.Fix) > 0 && missingFixes(c, b.Fix...) == nil
 }
-
-// IsReported reports whether a known bug is described by the report that its spec models.
-func IsReported(e *model.Definition, b story.Bug) bool { return b.Source == "" || b.Source == e.Bug }
 
 // About returns what a spec says about a known bug: where it is reported, how it is known, its fix, and the fixes
 // that [Query.Bug] switches on to show it.
@@ -37,7 +29,7 @@ func About(e *model.Definition, b story.Bug) string {
 	switch {
 	case b.Source == story.Ours:
 		source = "no report is known"
-	case IsReported(e, b) && len(b.RemainsAfter) > 0 && e.Bug != "":
+	case catalog.IsReported(e, b) && len(b.RemainsAfter) > 0 && e.Bug != "":
 		source = e.Bug + " says that this bug remains after its patch"
 	case b.Source != "":
 		source = "reported in " + b.Source
@@ -76,7 +68,7 @@ func HideFaulty(t *result.Trace) {
 
 // judge returns what the searches of p without added fixes show about a known bug.
 func (p *Plan) judge(b story.Bug) result.Bug {
-	bug := result.Bug{Bug: b, Reported: IsReported(p.Definition, b), Verdict: result.NotFound}
+	bug := result.Bug{Bug: b, Reported: catalog.IsReported(p.Definition, b), Verdict: result.NotFound}
 	if len(p.Searches) == 0 {
 		bug.Verdict = result.NotApplicable
 	}
@@ -130,6 +122,8 @@ func (r *Runner) FindRemaining(ctx context.Context, p *Plan) error {
 			p.Notes = append(p.Notes, b.ID+" is found although its fix is on")
 		case len(own.unexpected()) > 0:
 			ids = append(ids, b.ID)
+		case bug.Verdict == result.NotFound && bug.Reported:
+			p.Notes = append(p.Notes, own.qualifications()...)
 		}
 	}
 	p.Known, p.Searches = known, append(p.Searches, unexpected...)
@@ -160,6 +154,23 @@ func (r *Runner) searchWithGivenFixes(ctx context.Context, p *Plan, b story.Bug)
 		}
 	}
 	return own, nil
+}
+
+// qualifications returns a note for each reason why the bug of p may exist although it was not found. The verdict "fixed"
+// rests on these searches, but no format prints them.
+func (p *Plan) qualifications() (notes []string) {
+	for _, r := range p.Results() {
+		if r.Pruned > 0 {
+			notes = plain.AppendNew(notes, p.ID+" is not found within the constraint")
+		}
+		if r.Vacuous {
+			notes = plain.AppendNew(notes, p.ID+" is not found, but "+r.Property+" holds vacuously")
+		}
+		if r.AssumesSymmetry || r.AssumesView {
+			notes = plain.AppendNew(notes, p.ID+" is not found, assuming the spec's symmetry or view")
+		}
+	}
+	return notes
 }
 
 // unexpected returns the searches for a known bug that neither pass nor fail as expected. A limit does not matter once
