@@ -3,15 +3,17 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"mc/internal/core/machine"
 	"mc/model"
 	"mc/model/story"
 )
 
-// This file gives random specs scenarios, a release, known bugs and fixes. It then derives from the rules in
+// This file gives random specs scenarios, releases, known bugs and fixes. It then derives from the rules in
 // docs/trust.md which checks a command selects, without the code of package runner.
 
 // switches is a set of the Boolean settings and fixes of a random spec.
@@ -69,21 +71,31 @@ func readSwitches(c *model.Config) (on switches) {
 }
 
 // The harms beside those of the known bugs, which are numbered from 1.
-const unlistedHarm, assertedHarm = 8, 9
+const (
+	unlistedHarm  = 7 // violates a property that no known bug lists
+	assertedHarm  = 8 // fails an assertion
+	panickingHarm = 9 // is a spec error
+)
+
+var releaseNames = []string{"v1.0", "v1.1"}
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
 // addKnownBugs turns x into the model of a bug report. Each bug is a fault that does its own harm. Its fix helps, helps
-// only without some setting, or does nothing. Some fixes do new harm.
-func (x *randomSpec) addKnownBugs(r *rand.Rand, report string) {
+// only without some setting, or does nothing. Some fixes do new harm. If oneSearch is set, the default checks need only
+// one search, as --checkpoint requires.
+func (x *randomSpec) addKnownBugs(r *rand.Rand, report string, oneSearch bool) {
 	x.constraint, x.terminal = nil, func(*club) bool { return true }
 	x.about = story.About{Bug: report, Scenarios: []story.Scenario{
 		{Name: "quiet", Default: true},
-		{Name: "crash", Set: story.Settings{"crashes": true}, Default: r.IntN(4) > 0},
+		{Name: "crash", Set: story.Settings{"crashes": true}, Default: !oneSearch && r.IntN(4) > 0},
 		{Name: "loss", Set: story.Settings{"losses": true}},
-		{Name: "v1", Release: true, Set: oneOf(r, nil, story.Settings{"losses": false}, story.Settings{"crashes": true}),
-			Fixes: oneOf(r, nil, nil, []string{"part1"}, []string{"on"})},
 	}}
+	for _, name := range releaseNames {
+		x.about.Scenarios = append(x.about.Scenarios, story.Scenario{Name: name, Release: true,
+			Set:   oneOf(r, nil, story.Settings{"losses": false}, story.Settings{"crashes": true}, story.Settings{"crashes": false}),
+			Fixes: oneOf(r, nil, nil, []string{"part1"}, []string{"on"})})
+	}
 	addFault := func(harm uint8, needs, unless switches) {
 		possible := x.newPredicate(r, 0.7)
 		x.rules = append(x.rules, rule{name: fmt.Sprint("Fault", len(x.rules)), needs: needs, unless: unless,
@@ -101,25 +113,35 @@ func (x *randomSpec) addKnownBugs(r *rand.Rand, report string) {
 		{ID: report + ".3", Fix: []string{"extra1"}, RemainsAfter: []string{"on"}},
 		{ID: report + "-finding", Fix: []string{"extra2"}, Source: story.Ours, RemainsAfter: oneOf(r, nil, []string{"on"})},
 	} {
-		if i > 0 && r.IntN(3) == 0 {
+		if i > 0 && !oneSearch && r.IntN(3) == 0 {
 			continue
 		}
 		harm, cure := uint8(i+1), []switches{part1 | mine, part2 | mine, extra1, extra2}[i]
 		b.Title, b.Properties = fmt.Sprint("harm ", harm), []string{forbid(harm)}
-		b.Scenarios = oneOf(r, []string{"quiet"}, []string{"crash"}, []string{"quiet", "crash"}, []string{"crash", "loss"}, []string{"loss"})
+		switch {
+		case isTarget(b):
+			b.Scenarios = oneOf(r, x.defaultScenarios(), []string{oneOf(r, x.defaultScenarios()...)})
+		case oneSearch || r.IntN(2) == 0:
+			b.Scenarios = oneOf(r, []string{"loss"}, []string{"loss"}, []string{"loss", "crash"}, []string{"crash", "loss"})
+		default:
+			b.Scenarios = oneOf(r, []string{"quiet"}, []string{"crash"}, []string{"quiet", "crash"})
+		}
 		needs := switches(0).with(x.scenario(b.Scenarios[0]).Set)
 		addFault(harm, needs|oneOf(r, 0, 0, switchesNamed(b.RemainsAfter...)), cure)
+		if slices.Contains(b.Scenarios, "loss") && r.IntN(5) < 2 { // no default check meets this fault, but the search for b may
+			addFault(oneOf[uint8](r, assertedHarm, panickingHarm), losses, 0)
+		}
 		if r.IntN(5) == 0 {
 			addFault(harm, oneOf(r, 0, crashes, losses, losses), oneOf(r, 0, patch))
 		}
-		if i >= 2 && r.IntN(10) > 0 {
+		if !isTarget(b) && !oneSearch && r.IntN(10) > 0 {
 			b.Breaks = map[string][]string{b.Properties[0]: x.defaultScenarios()}
 		}
 		x.about.Bugs = append(x.about.Bugs, b)
 	}
 	forbid(unlistedHarm)
 	if r.IntN(4) == 0 {
-		addFault(oneOf[uint8](r, unlistedHarm, unlistedHarm, assertedHarm), oneOf(r, part1, mine, extra1, losses), 0)
+		addFault(oneOf[uint8](r, unlistedHarm, unlistedHarm, assertedHarm, panickingHarm), oneOf(r, part1, mine, extra1, losses), 0)
 	}
 	if r.IntN(8) > 0 { // otherwise few of these specs would pass
 		x.properties = slices.DeleteFunc(x.properties, x.graph(allSettings).fails)
@@ -155,9 +177,10 @@ func (x *randomSpec) property(name string) claimed {
 
 // choice is what a command line selects.
 type choice struct {
-	fixes              []string
-	scenario, property string
-	set                story.Settings
+	fixes    []string
+	scenario string // names or "all", separated by commas; v1 stands for both releases
+	property string
+	set      story.Settings
 }
 
 func (c choice) isDefault() bool { return c.scenario == "" && c.property == "" && c.set == nil }
@@ -177,7 +200,7 @@ func isTarget(b story.Bug) bool { return b.Source == "" && b.RemainsAfter == nil
 func (x *randomSpec) selectedChecks(c choice) (all []trueCheck) {
 	scenarios := x.defaultScenarios()
 	if c.scenario != "" {
-		scenarios = []string{c.scenario}
+		scenarios = strings.Split(strings.NewReplacer("all", "quiet,crash,loss,v1.0,v1.1", "v1,", "v1.0,v1.1,").Replace(c.scenario), ",")
 	}
 	for _, s := range mapSlice(scenarios, x.scenario) {
 		for _, p := range append(slices.Clip(x.properties), noDeadlock) {
@@ -211,26 +234,78 @@ func (x *randomSpec) checksOf(b story.Bug, c choice, release story.Scenario) (al
 	return all
 }
 
-func (x *randomSpec) occurs(b story.Bug, c choice, release story.Scenario) bool {
-	return slices.ContainsFunc(x.checksOf(b, c, release), trueCheck.fails)
+func (x *randomSpec) occurs(b story.Bug, c choice) bool {
+	return slices.ContainsFunc(x.checksOf(b, c, story.Scenario{}), trueCheck.fails)
+}
+
+// untilFound returns the checks of a known bug up to the first that fails. mc need not run the others.
+func untilFound(checks []trueCheck) []trueCheck {
+	if i := slices.IndexFunc(checks, trueCheck.fails); i >= 0 {
+		return checks[:i+1]
+	}
+	return checks
+}
+
+// abortCodes returns the exit codes of the failed assertions and spec errors that the search of a check can meet. certain
+// reports whether it must meet one of them, because the check cannot be decided in an earlier level.
+func (c trueCheck) abortCodes() (codes []int, certain bool) {
+	decided := math.MaxInt
+	switch {
+	case c.kind == machine.Invariant && c.q == nil:
+		decided = c.graph.distance(not(c.p))
+	case c.kind == machine.Witness || c.fails():
+		decided = 0
+	}
+	for harm, code := range map[uint8]int{assertedHarm: 12, panickingHarm: 14} {
+		if steps := c.graph.distance(func(s *club) bool { return s.Harm == harm }); steps < math.MaxInt {
+			codes = append(codes, code)
+			certain = certain || steps <= decided
+		}
+	}
+	return codes, certain
+}
+
+// distance returns the least number of steps to a state with p, or math.MaxInt if there is none.
+func (g *reference) distance(p func(*club) bool) int {
+	seen := states{}
+	for steps, level := 0, g.initial; level != nil; steps++ {
+		var next []club
+		for _, s := range level {
+			if p(&s) {
+				return steps
+			}
+			if !seen[s] {
+				seen[s] = true
+				next = append(next, mapSlice(g.next[s], func(t transition) club { return t.to })...)
+			}
+		}
+		level = next
+	}
+	return math.MaxInt
+}
+
+// failureCode returns the exit code for a failing property of the given kind.
+func failureCode(kind machine.Kind) int {
+	codes := map[machine.Kind]int{
+		machine.Witness: 10, machine.NoDeadlock: 11, machine.Invariant: 12, machine.StepInvariant: 12, machine.Assertion: 12,
+	}
+	return cmp.Or(codes[kind], 13)
 }
 
 // failureCodes returns the exit codes of the failures that mc check must report, and of those that it may report too.
 func (x *randomSpec) failureCodes(c choice) (must, may []int) {
-	codes := map[machine.Kind]int{machine.Witness: 10, machine.NoDeadlock: 11, machine.Invariant: 12, machine.StepInvariant: 12}
 	add := func(checks []trueCheck, expected bool) {
 		for _, check := range checks {
 			passesElsewhere := func(other trueCheck) bool { return other.name == check.name && !other.fails() }
-			switch {
-			case check.graph.fails(assertions) && (expected || check.fails() || check.kind == machine.Witness):
-				may = append(may, 12) // the search may be decided before it takes that step
-			case check.graph.fails(assertions):
-				must = append(must, 12)
+			if aborts, certain := check.abortCodes(); certain {
+				must = append(must, aborts...)
+			} else {
+				may = append(may, aborts...)
 			}
 			switch {
 			case expected || check.kind == machine.Witness && slices.ContainsFunc(checks, passesElsewhere):
 			case check.fails():
-				must = append(must, cmp.Or(codes[check.kind], 13))
+				must = append(must, failureCode(check.kind))
 			case len(check.graph.pruned) > 0 && check.kind.Temporal(): // a behaviour may stop in a pruned state
 				may = append(may, 13, 20)
 			}
@@ -240,7 +315,7 @@ func (x *randomSpec) failureCodes(c choice) (must, may []int) {
 	if must == nil && c.isDefault() {
 		for _, b := range x.about.Bugs {
 			checks := x.checksOf(b, c, story.Scenario{})
-			add(checks, slices.ContainsFunc(checks, trueCheck.fails) && !checks[0].on.has(switchesNamed(b.Fix...)))
+			add(untilFound(checks), slices.ContainsFunc(checks, trueCheck.fails) && !checks[0].on.has(switchesNamed(b.Fix...)))
 		}
 	}
 	if len(x.graph(0).pruned) == len(x.graph(0).all) {
