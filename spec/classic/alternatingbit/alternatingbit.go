@@ -23,7 +23,7 @@ type Packet struct {
 	Value Value
 }
 
-const maxMessages = 4 // messages in a channel
+const maxMessages = 3 // messages in a channel
 
 // Ends are the variables of the sender and the receiver, and the state of the abstract protocol.
 type Ends struct {
@@ -43,8 +43,9 @@ type State struct {
 var Definition = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	// A channel has room for one message more than the limit, so that Constraint can prune the step that exceeds it.
-	limit := c.Int("messages", 2, 1, maxMessages-1, "messages in a channel at most")
+	// A full channel makes its sender wait. A Constraint would cut off behaviours in which a value is still on its way,
+	// and so leave the temporal properties incomplete.
+	limit := c.Int("messages", 2, 1, maxMessages, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
 	places := model.Below[uint8]("place", maxMessages)
@@ -54,16 +55,18 @@ func build(c *model.Config) *model.Spec[State] {
 	spec := &model.Spec[State]{
 		Actions: []model.Action[State]{
 			model.Act1("Send", values,
-				func(s *State, _ Value) bool { return s.ready() },
+				func(s *State, _ Value) bool { return s.ready() && s.Data.Len() < limit },
 				func(s *State, v Value) {
 					s.send(v)
 					s.Data.Push(s.Sending)
 				}).By("sender"),
 			model.Act("Repeat",
-				func(s *State) bool { return !s.ready() },
+				func(s *State) bool { return !s.ready() && s.Data.Len() < limit },
 				func(s *State) { s.Data.Push(s.Sending) }).By("sender").Fair(model.Weak),
 			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).By("receiver").Fair(strength),
-			model.Do("Ack", func(s *State) { s.Acks.Push(s.Received.Bit) }).By("receiver").Fair(model.Weak),
+			model.Act("Ack",
+				func(s *State) bool { return s.Acks.Len() < limit },
+				func(s *State) { s.Acks.Push(s.Received.Bit) }).By("receiver").Fair(model.Weak),
 			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).By("sender").Fair(strength),
 			model.Act1("LoseData", places,
 				func(s *State, i uint8) bool { return int(i) < s.Data.Len() },
@@ -85,7 +88,6 @@ func build(c *model.Config) *model.Spec[State] {
 				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
-		Constraint: func(s *State) bool { return s.Data.Len() <= limit && s.Acks.Len() <= limit },
 	}
 	for _, e := range transfer(values).Init {
 		spec.Init = append(spec.Init, State{Ends: e})
