@@ -1,6 +1,7 @@
 package bfs
 
 import (
+	"slices"
 	"time"
 
 	"mc/checker/internal/engine"
@@ -13,5 +14,23 @@ func (s *search) currentProgress() engine.Progress {
 	for _, w := range s.workers {
 		p.Generated += w.publishedGenerated.Load()
 	}
+	s.phasesMutex.Lock()
+	defer s.phasesMutex.Unlock()
+	if len(s.phases) > 0 {
+		p.Phase = s.phases[0]
+	}
 	return p
+}
+
+// beginPhase names a phase in progress reports until end is called. If workers are in different phases, the reports name
+// the phase that began first.
+func (s *search) beginPhase(name string) (end func()) {
+	s.phasesMutex.Lock()
+	defer s.phasesMutex.Unlock()
+	s.phases = append(s.phases, name)
+	return func() {
+		s.phasesMutex.Lock()
+		defer s.phasesMutex.Unlock()
+		s.phases = slices.DeleteFunc(s.phases, func(other string) bool { return other == name })
+	}
 }

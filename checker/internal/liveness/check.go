@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"mc/internal/core/machine"
+	"mc/internal/core/memory"
 	"mc/model/result"
 )
 
@@ -19,6 +20,11 @@ type check struct {
 	nodeEdges *Graph        // stores their edges; for leads-to, it is the state graph g itself
 	memory    *account
 	result    result.Result // updated as the check proceeds, so a verdict survives if time or memory runs out later
+
+	// The search for a remedy checks the property again and again. These fields let it reuse the work of the first check.
+	toLoops   *prefixSearch // for a simple monitor: the prefixes of lassos, which do not depend on fairness
+	violating memory.Bits   // by node, or nil for all nodes: see findViolation
+	guessed   bool          // a search of the product has made a guess, so it has found only some of the violating components
 }
 
 // newCheck returns a check on the subgraph of p. The caller must close it.
@@ -56,6 +62,7 @@ func (c *check) run() error {
 		return c.checkProduct()
 	}
 	c.shareRecurrent() // only saves time
+	c.toLoops = c.lassoPrefixes()
 	if c.definition.Step != nil {
 		return c.checkSteps()
 	}
@@ -75,11 +82,21 @@ func (c *check) checkFormula() error {
 }
 
 // findViolation runs the four stages. If there is a violation, it sets the verdict and the counterexample.
+//
+// It then restricts later searches to the violating components, provided that it has found them all. These searches only
+// add fairness conditions, and a loop that is fair under more conditions is also fair under the declared ones.
 func (c *check) findViolation() {
+	violating := c.memory.bits(c.searched.size())
 	defer c.memory.scope().free()
-	if components := c.searched.fairComponents(c.declared); components != nil {
-		c.setVerdict(result.Violated)
-		c.result.Behaviour = c.counterexample(c.declared, components)
+	components := c.searched.fairComponents(c.declared)
+	if components == nil {
+		return
+	}
+	c.setVerdict(result.Violated)
+	c.result.Behaviour = c.counterexample(c.declared, components)
+	if c.ctx.Err() == nil && !c.memory.lowMemory && !c.guessed {
+		components.addTo(violating)
+		c.violating = violating
 	}
 }
 
@@ -97,6 +114,10 @@ func (c *check) finish(err, outOfMemory error) error {
 	switch {
 	case r.Behaviour != nil:
 		r.Steps = r.Behaviour.Steps()
+		// A shorter trace may pass through a state that the search has not expanded. Even a pruned state matters for a dead
+		// end, since the states that lead to it may be dead ends too.
+		isPartial := !c.g.Exhausted || c.g.Partial && r.Kind == machine.AlwaysPossible
+		r.Behaviour.ShorterMayExist = r.Behaviour.Loop == machine.NoLoop && (isPartial || cutShort != nil || c.memory.lowMemory)
 	case r.Verdict == result.Violated && cutShort != nil:
 		err = fmt.Errorf("%w, before a counterexample was built", cutShort)
 		r.Reason = err.Error() // the result may outlive this search and its error

@@ -48,7 +48,7 @@
 //   - The input: graph.go stores the edges, or recompute.go computes them on demand. property.go stores the values of
 //     the predicates. conditions.go and faireach.go map edges to conditions.
 //   - After the stages: explain.go looks for fairness conditions that would rule out a violation. holds.go decides what
-//     the absence of a violation proves.
+//     the absence of a violation proves, and leaving.go whether a violation may continue outside the constraint.
 //   - Other properties: deadend.go checks "always possible", and steps.go a property with a step predicate. product.go
 //     and product_lasso.go replace stage 1 and the prefix for a monitor that is not simple.
 //   - Resources: memory.go keeps a check within the memory limit. recurrent.go shares work between properties.

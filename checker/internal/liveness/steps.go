@@ -8,9 +8,10 @@ import (
 )
 
 // checkSteps checks a formula with a step predicate. Testing all steps is slow, so it first looks for a violation that
-// may use any step.
+// may use any step. The steps also matter if one of them may satisfy the property on the way out of the constraint.
 func (c *check) checkSteps() error {
-	if !c.isViolated(c.declared) {
+	mayLeave := c.g.Exhausted && c.g.Partial && c.continuesOutside()
+	if !mayLeave && !c.isViolated(c.declared) {
 		return c.concludeHolds()
 	}
 	if err := c.dropSatisfyingSteps(); err != nil {
