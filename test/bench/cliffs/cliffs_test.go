@@ -68,6 +68,7 @@ var (
 	jobsSearch = command{args: "jobs", states: 2_097_152}
 	wideSearch = command{args: "wide", states: 1_000_000}
 	deepSearch = command{args: "deep", states: 2_401_600}
+	wholeBatch = command{args: "batch", states: 823_543}
 	sixClients = command{args: "clients", states: 531_441}
 	oneClient  = command{args: "clients --property Served-0", states: 531_441}
 )
@@ -97,6 +98,12 @@ var cliffs = []struct {
 		"family", 1.4, memory, command{args: "clients --set stages=4 --property Served", states: 4096},
 		command{args: "clients --set stages=4", states: 4096}, 0,
 	},
+	{
+		"advice", 1.5, cpu, command{args: "batch --property Cancels --set switches=4", code: 13, states: 823_547},
+		command{args: "batch --property Cancels", code: 13, states: 823_543}, 0,
+	},
+	{"nothing-pruned", 1.1, cpu, command{args: "batch --set constraint=true", states: 823_543}, wholeBatch, 0},
+	{"pruned-early", 1.15, cpu, command{args: "batch --set constraint=true,cancel=true", code: 20, states: 823_543}, wholeBatch, 0},
 	{"files-small", 3, cpu, jobsSearch.onDisk(), jobsSearch, 0},
 	{"files-wide", 3, cpu, wideSearch.onDisk(), wideSearch, 0},
 	{"files-bytes", 3, disk, wideSearch.onDisk(), wideSearch, 0},

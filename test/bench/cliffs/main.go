@@ -12,6 +12,7 @@ import (
 )
 
 var specs = []*model.Definition{
+	model.Define("batch", "advice on fairness, and liveness with a constraint", batch),
 	model.Define("clients", "one temporal property for each client", clients),
 	model.Define("counter", "a long counterexample", counter),
 	model.Define("deep", "thousands of narrow levels", deep),
