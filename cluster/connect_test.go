@@ -279,3 +279,24 @@ func TestQuotedKey(t *testing.T) {
 		}
 	}
 }
+
+// TestRequestTimesOut checks that TLS is not blamed if the connection works, and a later request gets no answer in time.
+func TestRequestTimesOut(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
+		if method, _ := grpc.MethodFromServerStream(stream); strings.HasSuffix(method, "/GetSystemInfo") {
+			return stream.SendMsg(&workflowservice.GetSystemInfoResponse{})
+		}
+		return status.Error(codes.DeadlineExceeded, "context deadline exceeded")
+	}))
+	go server.Serve(listener) //nolint:errcheck // it ends with Stop
+	defer server.Stop()
+	output, _ := command(t.Context(), os.Args[0], listener.Addr().String(), "worker").CombinedOutput()
+	wantIn(t, string(output), "connected, but a request has failed")
+	if strings.Contains(string(output), "TLS") {
+		t.Errorf("got %s, want no mention of TLS", output)
+	}
+}
