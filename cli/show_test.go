@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"fmt"
+	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -51,5 +54,25 @@ func TestCoverageOfSimulation(t *testing.T) {
 	_, got := runCommand([]*model.Definition{machinetest.GridDefinition(2, nil)}, "check", "--simulate", "2", "--coverage")
 	if !strings.Contains(got, "successors generated") {
 		t.Errorf("got:\n%s\nwant a column of generated successors", got)
+	}
+}
+
+func TestDeadlockAdvisesTerminal(t *testing.T) {
+	for want, terminal := range map[bool]func(*counter) bool{true: nil, false: is(9)} {
+		e := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) { s.Terminal = terminal })
+		if code, text := runCommand([]*model.Definition{e}, "check"); code != 11 || strings.Contains(text, "Spec.Terminal") != want {
+			t.Errorf("got exit code %d, want 11 and advice=%v in:\n%s", code, want, text)
+		}
+	}
+}
+
+func TestDeclaredTwiceNamesBothLines(t *testing.T) {
+	_, _, line, _ := runtime.Caller(0)
+	first := model.Do("Reset", func(s *counter) { s.N = 0 })
+	second := model.Do("Reset", func(s *counter) { s.N = 1 })
+	e := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) { s.Actions = append(s.Actions, first, second) })
+	want := fmt.Sprintf(`action Reset is declared twice, at \S+_test.go:%d and at \S+_test.go:%d`, line+1, line+2)
+	if _, got := runCommand([]*model.Definition{e}, "check"); !regexp.MustCompile(want).MatchString(got) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
