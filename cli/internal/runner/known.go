@@ -49,8 +49,11 @@ func SearchedWith(b story.Bug) string {
 	return "searched with" + Flag("fix", b.RemainsAfter...)
 }
 
-// IsUnlisted reports whether the report's patch is on in m, and no known bug lists the check of a property. If such a
-// default check fails, the violation is new. With another fix, it may be a rest of the report's bug.
+// IsUnlisted reports whether no known bug could explain a violation of a property in m. mc calls such a violation new, if
+// it occurs in a default check.
+//
+// That requires two things. No known bug lists the check, in its Properties or in Breaks. And the report's patch is on:
+// without the patch, the violation could be one more symptom of the report's bug.
 func IsUnlisted(e *model.Definition, m *machine.Machine, property string) bool {
 	lists := func(b story.Bug) bool {
 		return slices.Contains(m.Named(catalog.ListedIn(b, m.Config.Scenario)...), m.Property(property))
@@ -59,14 +62,16 @@ func IsUnlisted(e *model.Definition, m *machine.Machine, property string) bool {
 	return patchIsOn && e.Bugs != nil && !slices.ContainsFunc(e.Bugs, lists)
 }
 
-// HideFaulty removes the marks of known bugs from the counterexample of a new violation.
+// HideFaulty removes the "^ BUG" marks from the counterexample of a new violation. Its steps may pass through the faulty
+// branch of a known bug, but a mark would blame that bug for the violation.
 func HideFaulty(t *result.Trace) {
 	for i := range t.Steps {
 		t.Steps[i].Faulty = nil
 	}
 }
 
-// judge returns what the searches of p without added fixes show about a known bug.
+// judge returns the verdict on a known bug. One failing check of the bug is enough to find it, but "not found" requires
+// that all its checks ran and hold. Searches with added fixes do not count, since those fixes may hide the bug.
 func (p *Plan) judge(b story.Bug) result.Bug {
 	bug := result.Bug{Bug: b, Reported: catalog.IsReported(p.Definition, b), Verdict: result.NotFound}
 	if len(p.Searches) == 0 {
@@ -173,8 +178,9 @@ func (p *Plan) qualifications() (notes []string) {
 	return notes
 }
 
-// unexpected returns the searches for a known bug that neither pass nor fail as expected. A limit does not matter once
-// the bug is found.
+// unexpected returns the searches for a known bug that must count for the exit code. Normally these are all that do not
+// pass. But if the bug is found while its fix is off, its violation is expected, and a limit no longer matters. Even
+// then, the bug does not explain a spec error, an internal error, or a failed assertion that it does not list.
 func (p *Plan) unexpected() []result.Search {
 	b := p.Bugs[0]
 	expected := b.Verdict == result.Found && !FixIsOn(b.Bug, b.Search.Config)
