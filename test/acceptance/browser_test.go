@@ -238,8 +238,14 @@ func TestKeyboard(t *testing.T) {
 	b.press(kb.Enter, "#more[open] summary")
 	b.until(`document.querySelector("#possible button")`)
 	b.press(kb.Tab, "#possible li:last-child button")
-	b.enter()
+	const top = `Math.round($("steps").getBoundingClientRect().top)`
+	scrolled := valueOf[int](b, `scrollBy(0, 200), `+top)
+	b.press(kb.Enter, "#more summary")
 	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length === %d && !document.querySelector("#stage .was")`, cure+1))
+	b.until(`!document.querySelector(".searching") && document.activeElement.matches("#more summary")`)
+	if got := valueOf[int](b, top); got < scrolled-1 || got > scrolled+1 {
+		t.Errorf("got the steps at y = %v after branching, want %v", got, scrolled)
+	}
 	b.press(kb.Tab, ".step")
 	b.press(kb.ArrowUp, before)
 }
@@ -305,15 +311,74 @@ func TestCure(t *testing.T) {
 	b.until(`!document.querySelector("#stage .picture .bad")`)
 }
 
-// TestExploreBug opens known bugs by their IDs. With its fix, the counterexample of a bug is replayed.
+// TestExploreBug checks that heading, switch and verdict belong to the known bug that was opened.
 func TestExploreBug(t *testing.T) {
 	b := browser(t)
-	b.open(serve(t, "all", "hdds-17067.4"), 1400)
-	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#fix[aria-checked=true]")`)
-	b.until(`document.querySelector("#steps").textContent.includes("BUG HDDS-17067.4")`)
-	b.open(serve(t, "all", "finding-5", "--fix", "ack-after-flush"), 1400)
-	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("in the scenario resent") && document.querySelector(".differs")`)
-	b.until(`$("answer").textContent.includes("Still fails: ") && !$("answer").textContent.includes("New failure")`) // other known bugs
+	says := func(selector, text string) {
+		t.Helper()
+		b.until(fmt.Sprintf(`document.querySelector(%q)?.textContent.toLowerCase().includes(%q)`, selector, strings.ToLower(text)))
+	}
+	url := serve(t, "all")
+	for _, e := range bugSpecs() {
+		for _, bug := range testenv.Sample(4, e.Bugs) {
+			b.open(url+"#spec="+e.Name+"&bug="+bug.ID, 390)
+			says("h1", bug.Title)
+			says("#verdict.bad", bug.ID+" is found")
+			b.fits()
+			if bug.Fix != nil {
+				says("#steps", "with --fix "+strings.Join(bug.Fix, ",")+":")
+				b.click("#fix[aria-checked=false]")
+				says("#verdict.good", "with the fix, "+bug.ID+" is not found")
+			}
+		}
+	}
+
+	// With its fix, the counterexample of a bug is replayed. The checkbox of the fix keeps the bug too.
+	b.open(serve(t, "all", "finding-1", "--fix", "hold-apply"), 1400)
+	says("h1", "finding-1")
+	says("#fix[aria-checked=true]", "hold-apply")
+	says("#verdict.good", "is impossible now")
+	b.click("#all-settings summary")
+	b.click(`[id="fix hold-apply"]`)
+	says("#verdict.bad", "finding-1 is found")
+
+	b.open(url+"#spec=HDDS-17067.4&initial=0", 1400)
+	b.click("#verdict a") // back from the reader's own path
+	says("#verdict.bad", "HDDS-17067.4 is found with the report's patch added")
+	says("#steps", "BUG HDDS-17067.4")
+}
+
+// TestNoStaleVerdict changes the scenario under a green verdict, and stops a search.
+func TestNoStaleVerdict(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "all")
+	b.open(url+"#spec=finding-1&fix=hold-apply", 1400)
+	b.until(`document.querySelector("#verdict.good")`)
+	// This listener runs right after the page's own, before any response can arrive.
+	valueOf[bool](b, `addEventListener("hashchange", () => { window.shown = $("verdict").className + ": " + $("answer").textContent }),
+		$("set Scenario").value = "ozone-2.2.1", $("set Scenario").dispatchEvent(new Event("change"))`)
+	b.until(`window.shown`)
+	if got := valueOf[string](b, `window.shown`); !strings.HasPrefix(got, "answer: Searching") {
+		t.Errorf("got %q, want a running search and no verdict", got)
+	}
+
+	b.open(url+"#spec=paxos-commit&set.rms=2&set.ballots=2", 1400)
+	b.until(`/Searching: [1-9][\d,]* states/.test(document.querySelector("#answer")?.textContent)`)
+	b.click("#verdict .stop")
+	b.until(`$("answer").textContent.includes("stopped") && !document.querySelector(".searching")`)
+	b.click("#again")
+	b.click("#verdict .stop")
+}
+
+// TestStepsWithoutStory checks that the list of steps says what the terminal says.
+func TestStepsWithoutStory(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "all")
+	b.open(url+"#spec=dekker", 1400)
+	b.until(`/Look: Line.0. looking → yielding.*with --fix turn: /.test(document.querySelector(".step.loop")?.textContent)`)
+	b.until(`document.querySelectorAll(".step.loop").length === 6 && document.querySelector("#fields tr").matches(".changed")`)
+	b.open(url+"#spec=paxos&set.quorum=1", 1400)
+	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("Consensus is violated")`)
 }
 
 // TestOwnPath checks that the page names a violation when the user's own step reaches it, and not before.

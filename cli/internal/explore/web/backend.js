@@ -34,13 +34,17 @@ class WorkerBackend {
 	#worker = null;
 	#queue = Promise.resolve(); // settles when all earlier requests have
 	#rejectCurrent = () => {};
+	#stops = 0;
 
 	// send returns the response to a request. During a search it calls progress with the number of states.
 	send(request, progress = () => {}) {
+		const stops = this.#stops;
 		const response = this.#queue.then(async () => {
+			const module = await wasmModule;
+			if (stops !== this.#stops) throw new Error("stopped");
 			if (!this.#worker) {
 				this.#worker = new Worker(workerURL);
-				await this.#post(await wasmModule);
+				await this.#post(module);
 			}
 			return this.#post(JSON.stringify(request), progress);
 		});
@@ -48,8 +52,9 @@ class WorkerBackend {
 		return response;
 	}
 
-	// stop ends the current request with an error.
+	// stop ends the current request and those that wait for it, with an error.
 	stop() {
+		this.#stops++;
 		this.#worker?.terminate();
 		this.#worker = null;
 		this.#rejectCurrent(new Error("stopped"));
@@ -120,8 +125,9 @@ function selectionKey(selection) {
 }
 
 // requestKey returns the same text for equal requests.
-function requestKey({ask, spec, selection, path, original}) {
-	const key = [ask, spec, selectionKey(selection)];
+function requestKey({ask, spec, bug, selection, path, original}) {
+	const key = [ask, spec, bug ?? "", selectionKey(selection)];
+	if (ask === "check") key.push(path?.property ?? "");
 	if (ask === "replay") key.push(path.initial, path.steps, path.loop, path.property, selectionKey(original));
 	return JSON.stringify(key);
 }

@@ -7,8 +7,14 @@ const equal = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 // present flattens a list of children and removes the absent ones. So "condition && child" is a valid child.
 const present = (children) => children.flat().filter((c) => c !== null && c !== undefined && c !== false && c !== "");
 
-// fill replaces the children of the element with the given id.
-const fill = (id, ...children) => $(id).replaceChildren(...present(children));
+// fill replaces the children of the element with the given id. If that removes the focused element, the new element with
+// the same id gets the focus.
+function fill(id, ...children) {
+	const focused = document.activeElement;
+	$(id).replaceChildren(...present(children));
+	dropRepeatedTooltips($(id));
+	if (focused?.id && !focused.isConnected) $(focused.id)?.focus({preventScroll: true});
+}
 
 // make returns an element. Strings among its children become text, never markup.
 function make(tag, attributes, ...children) {
@@ -24,12 +30,10 @@ function make(tag, attributes, ...children) {
 	return element;
 }
 
-// withBreaks lets a line break inside a long name, such as DeadNodeHandler.onMessage: after a dot or an underscore, or
-// between its words. Otherwise the browser would break the name at any letter.
+// withBreaks lets a line break after a dot or a slash inside a name, such as DeadNodeHandler.onMessage. Otherwise the
+// browser would break a name that is too long for a line at any letter.
 function withBreaks(text) {
-	const longName = /([\w.]{18,}|\.\w+)/, wordStart = /(?<=[._])(?=[A-Za-z])|(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/;
-	const words = (name) => name.split(wordStart).flatMap((word) => [document.createElement("wbr"), word]).slice(1);
-	return text.split(longName).flatMap((part, i) => i % 2 ? words(part) : part); // the names are at the odd positions
+	return text.split(/(?<=[./])(?=[A-Za-z]{4})/).flatMap((part) => [document.createElement("wbr"), part]).slice(1);
 }
 
 const paragraph = (...children) => make("p", null, ...children);
@@ -58,6 +62,16 @@ function withTooltips(text) {
 	if (!termPattern) return [text];
 	// The pattern has one group, so split returns the terms at the odd positions.
 	return text.split(termPattern).map((part, i) => i % 2 ? make("abbr", {title: glossary.get(part.toLowerCase())}, part) : part);
+}
+
+// dropRepeatedTooltips keeps only the first tooltip for each term in a box, since many underlines make a text hard to read.
+function dropRepeatedTooltips(box) {
+	const seen = new Set();
+	for (const tooltip of box.querySelectorAll("abbr")) {
+		const term = tooltip.textContent.toLowerCase();
+		if (seen.has(term)) tooltip.replaceWith(...tooltip.childNodes);
+		seen.add(term);
+	}
 }
 
 // plural returns a number and a noun, such as "1,024 states".

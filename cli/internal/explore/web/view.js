@@ -2,13 +2,14 @@
 // This script converts between views and URLs. A view is what the page shows:
 //
 //	spec         the name of a spec, or null for the list of all; in a URL also the ID of a known bug
+//	bug          the ID of the selected known bug of that spec, or ""
 //	selection    its scenario, settings and fixes: {scenario, set, fix}
 //	path         the steps to show (the Go type Path), or null for the first counterexample
 //	property     if there is no path, the property whose counterexample to show
 //	originalFix  the fixes with which the path was found, or null if they are those of the selection
 //	step         the selected step, or null for the last one
 
-const urlParameters = ["spec", "scenario", "fix", "property", "initial", "step", "loop", "found", "at"];
+const urlParameters = ["spec", "bug", "scenario", "fix", "property", "initial", "step", "loop", "found", "at"];
 const settingPrefix = "set.";
 
 // parseURL returns the view in the URL of the page. Its field unknown is the first unknown parameter, if any.
@@ -17,6 +18,7 @@ function parseURL() {
 	const number = (name, fallback) => /^\d{1,9}$/.test(params.get(name)) ? Number(params.get(name)) : fallback;
 	const v = {
 		spec: params.get("spec"),
+		bug: params.get("bug") ?? "",
 		selection: {scenario: params.get("scenario") ?? "", set: {}, fix: params.getAll("fix")},
 		path: null,
 		property: params.get("property") ?? "",
@@ -36,14 +38,15 @@ function parseURL() {
 // urlOf returns the URL of a view.
 function urlOf(v) {
 	const params = new URLSearchParams({spec: v.spec});
+	if (v.bug) params.set("bug", v.bug);
 	if (v.selection.scenario) params.set("scenario", v.selection.scenario);
 	for (const [name, value] of Object.entries(v.selection.set)) params.set(settingPrefix + name, value);
 	for (const fix of v.selection.fix) params.append("fix", fix);
 	const property = v.path ? v.path.property : v.property;
 	if (property) params.set("property", property);
+	if (v.originalFix?.length === 0) params.set("found", ""); // found without fixes
+	for (const fix of v.originalFix ?? []) params.append("found", fix);
 	if (v.path) {
-		if (v.originalFix?.length === 0) params.set("found", ""); // found without fixes
-		for (const fix of v.originalFix ?? []) params.append("found", fix);
 		params.set("initial", v.path.initial);
 		for (const step of v.path.steps) params.append("step", step);
 		if (v.path.loop >= 0) params.set("loop", v.path.loop);
@@ -52,9 +55,9 @@ function urlOf(v) {
 	return "#" + params;
 }
 
-// startView returns the view that opens a spec. The selection may be incomplete.
-function startView(spec, selection) {
-	return {spec, selection: {scenario: "", set: {}, fix: [], ...selection}, path: null, property: ""};
+// startView returns the view that opens a spec, or one of its known bugs. The selection may be incomplete.
+function startView(spec, selection, bug = "") {
+	return {spec, bug, selection: {scenario: "", set: {}, fix: [], ...selection}, path: null, property: ""};
 }
 
 // viewOfPath returns the current view with a path that was found with the given fixes.
