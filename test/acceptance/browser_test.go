@@ -67,7 +67,7 @@ func browser(t *testing.T) *tab {
 		case *runtime.EventConsoleAPICalled:
 			wrong("console: %s", e.Type)
 		case *runtime.EventExceptionThrown:
-			wrong("exception: %s", e.ExceptionDetails.Text)
+			wrong("exception: %s: %+v", e.ExceptionDetails.Text, e.ExceptionDetails.Exception)
 		}
 	})
 	if err != nil {
