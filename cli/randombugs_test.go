@@ -316,6 +316,10 @@ func (x *randomSpec) failureCodes(c choice) (must, may []int) {
 		for _, b := range x.about.Bugs {
 			checks := x.checksOf(b, c, story.Scenario{})
 			add(untilFound(checks), slices.ContainsFunc(checks, trueCheck.fails) && !checks[0].on.has(switchesNamed(b.Fix...)))
+			for _, later := range checks[len(untilFound(checks)):] { // it runs if a limit keeps mc from finding the bug earlier
+				aborts, _ := later.abortCodes()
+				may = append(may, aborts...)
+			}
 		}
 	}
 	if len(x.graph(0).pruned) == len(x.graph(0).all) {
