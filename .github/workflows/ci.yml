@@ -1,4 +1,7 @@
 # Searches the specs of the four bugs, runs the README's commands on Linux, macOS and Windows, and all other tests on Linux.
+#
+# Make only the job invariants a required check. It asks whether a change to a spec has made something worse.
+# The other jobs test mc itself and the bug reports, so they also fail if a change removes a known bug.
 name: ci
 on:
   push:
@@ -17,6 +20,7 @@ jobs:
     - run: go build -o /tmp/mc ./cmd/mc
     - run: .ci/invariants /tmp/mc results # JUnit files, and the graphs of violations
     - run: /tmp/mc bugs -o results/bugs/ # the graphs of the known bugs
+      continue-on-error: true # only the recipe decides
     - uses: actions/upload-artifact@v4
       if: always()
       with:

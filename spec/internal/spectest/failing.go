@@ -1,0 +1,109 @@
+package spectest
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mc/checker"
+	"mc/internal/catalog"
+	"mc/internal/test/machinetest"
+	"mc/model"
+)
+
+// failingFile lists the default checks that fail without any fix, one on each line. Lines that begin with # are comments.
+const failingFile = "testdata/failing.txt"
+
+var update = flag.Bool("update", false, "let TestFailingChecks rewrite "+failingFile)
+
+// A check is one property in one scenario.
+type check struct{ scenario, property string }
+
+func (c check) String() string { return strings.TrimSpace(c.scenario + " " + c.property) }
+
+// CheckFailingChecks checks that testdata/failing.txt lists exactly the default checks that are violated without any fix.
+// If a check that holds stayed in the list, its bug could return unnoticed. With -update, it rewrites the list.
+// If a check is incomplete, the test fails and the list stays as it is.
+func CheckFailingChecks(t testing.TB, e *model.Definition) {
+	var failing []check
+	for _, scenario := range catalog.DefaultScenarios(e) {
+		on := model.Selection{Scenario: scenario}
+		search := searchDefaults(t, e, on, nil, checker.Options{Behaviours: []int{}})
+		requireDecided(t, e, on, search)
+		for _, r := range search.Results {
+			if r.Fails() {
+				failing = append(failing, check{scenario, r.Property})
+			}
+		}
+	}
+	if *update {
+		writeFailing(t, e, failing)
+	}
+	listed := readFailing(t, e)
+	var differences []string
+	for _, c := range slices.Concat(listed, failing) {
+		if !slices.Contains(failing, c) {
+			differences = append(differences, fmt.Sprintf("%v is listed, but now holds", c))
+		} else if !slices.Contains(listed, c) {
+			differences = append(differences, fmt.Sprintf("%v is violated, but not listed; see TestNoRegression", c))
+		}
+	}
+	if differences != nil {
+		t.Fatalf("%s is out of date:\n%s\nTo rewrite it: %s", failingFile, strings.Join(differences, "\n"), updateCommand(e))
+	}
+}
+
+// readFailing returns the listed checks. It ends the test if the file is missing, or if a line is no default check of e.
+func readFailing(t testing.TB, e *model.Definition) (listed []check) {
+	text, err := os.ReadFile(failingFile)
+	if err != nil {
+		t.Fatalf("%v\nTo write it: %s", err, updateCommand(e))
+	}
+	byLine := map[string]check{}
+	for _, scenario := range catalog.DefaultScenarios(e) {
+		m := machinetest.New(t, e, model.Selection{Scenario: scenario})
+		for _, p := range mustHold(e, m) {
+			c := check{scenario, m.Properties[p].Name}
+			byLine[c.String()] = c
+		}
+	}
+	for line := range strings.Lines(string(text)) {
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		c, ok := byLine[line]
+		if !ok {
+			t.Fatalf("%s lists %q, but the spec has no such default check.\nTo rewrite it: %s", failingFile, line, updateCommand(e))
+		}
+		listed = append(listed, c)
+	}
+	return listed
+}
+
+func writeFailing(t testing.TB, e *model.Definition, failing []check) {
+	var lines []string
+	for _, c := range failing {
+		lines = append(lines, c.String()+"\n")
+	}
+	slices.Sort(lines)
+	header := "# These checks (scenario and property) fail without any fix, because of known bugs.\n" +
+		"# TestNoRegression allows no other failure, so a new line here accepts new harm.\n" +
+		"# To rewrite this list: " + updateCommand(e) + "\n"
+	if err := os.MkdirAll(filepath.Dir(failingFile), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(failingFile, []byte(header+strings.Join(lines, "")), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// updateCommand returns the command that rewrites the list of e, for the top directory of the repository.
+func updateCommand(e *model.Definition) string {
+	dir := filepath.Base(filepath.Dir(catalog.Location(e).File))
+	return "go test ./spec/" + dir + " -run TestFailingChecks -update"
+}
