@@ -478,6 +478,16 @@ func TestBannerOfFix(t *testing.T) {
 	}
 }
 
+// TestClickIsNotUndone lets the page save its view right after a click, as it does if a search ends at that moment.
+func TestClickIsNotUndone(t *testing.T) {
+	b := browser(t)
+	b.open(serve(t, "fixes")+"#spec=flawed&property=Bounded", 1400)
+	b.until(`document.querySelector("#verdict.bad")`)
+	if got := valueOf[string](b, `$("fix").click(), selectStep(0), location.hash`); !strings.Contains(got, "fix=on") {
+		t.Errorf("got %s, want fix=on in it", got)
+	}
+}
+
 // TestPageExplains checks the cell of an assertion that a fix repairs, and the explanations of a hang.
 func TestPageExplains(t *testing.T) {
 	b := browser(t)

@@ -12,6 +12,16 @@
 const urlParameters = ["spec", "bug", "scenario", "fix", "property", "initial", "step", "loop", "found", "at"];
 const settingPrefix = "set.";
 
+let viewHash; // the part of the URL that the current view was read from, or last saved as
+
+// saveView writes the current view into the URL. A click changes the URL a moment before the page hears of it. In that
+// moment saveView does nothing, or it would undo the click.
+function saveView() {
+	if (location.hash !== viewHash) return;
+	history.replaceState(null, "", urlOf(view));
+	viewHash = location.hash;
+}
+
 // parseURL returns the view in the URL of the page. Its field unknown is the first unknown parameter, if any.
 function parseURL() {
 	const params = new URLSearchParams(location.hash.slice(1));
