@@ -93,11 +93,11 @@ func TestCombinations(t *testing.T) {
 		ByName:      map[string]story.Settings{"D": {"d": 1}, "a": {"a": 1}, "b": {"b": 1}, "c": {"c": 1}, "aa": {"a": 2}, "bb": {"b": 2}},
 		Deployments: []string{"D"},
 		Twice:       []string{"aa", "bb"},
-		Omitted:     []Omission{{Names: []string{"D", "c"}}},
+		Omitted:     []Omission{{Names: []string{"D", "c"}}, {Names: []string{"b", "c"}, Long: true}},
 	}
 	for names, want := range map[string][2]bool{ // without and with all triples
 		"a b": {true, true}, "D a b": {true, true}, "D aa": {true, true}, "aa b": {true, true},
-		"a b c": {false, true}, "a aa": {}, "aa bb": {}, "D aa b": {}, "D a c": {},
+		"a b c": {false, true}, "b c": {false, true}, "a aa": {}, "aa bb": {}, "D aa b": {}, "D a c": {},
 	} {
 		is := func(combination []string) bool { return strings.Join(combination, " ") == names }
 		if got := [2]bool{slices.ContainsFunc(c.combinations(false), is), slices.ContainsFunc(c.combinations(true), is)}; got != want {
