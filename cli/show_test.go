@@ -32,7 +32,8 @@ func TestShowPackageComment(t *testing.T) {
 //
 // s.go has everything.
 package s`
-	e := skipping("s", withList(func(a *story.About) { a.Source = fstest.MapFS{"s.go": {Data: []byte(source)}} }))
+	files := fstest.MapFS{"s.go": {Data: []byte(source)}, "s_test.go": {Data: []byte("// A test.\n//\n// Its comment is ignored.\npackage s")}}
+	e := skipping("s", withList(func(a *story.About) { a.Source = files }))
 	_, got := runCommand([]*model.Definition{e}, "show", "--full")
 	const want = "There are two ways:\n\n 1. Up.\n 2. Down.\n\nRun\n\n    mc check s\n    mc show s\n\n"
 	if !strings.Contains(got, want) || strings.Contains(got, "Files") || strings.Contains(got, "s.go") {

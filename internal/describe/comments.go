@@ -24,6 +24,9 @@ func CommentsIn(source fs.FS) *Comments {
 	}
 	names, _ := fs.Glob(source, "*.go")
 	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") { // an example may reuse the names of its spec
+			continue
+		}
 		text, _ := fs.ReadFile(source, name) // without a text, there are no comments
 		f, _ := parser.ParseFile(token.NewFileSet(), name, string(text), parser.ParseComments)
 		if f != nil { // even with a syntax error
