@@ -2,8 +2,13 @@ package appendwindow
 
 import "mc/spec/internal/ratis"
 
-// A fault excuses harm in some properties, and uses up a bound. So only the action of the fault records it, with a
-// function in this file. A fix that calls stopLeader or stopWorker gets no excuse, and violates OnlyAllowedFaults.
+// Some harm is nobody's bug: a follower whose leader is dead need not catch up. The properties allow such harm, and we
+// say that the event excuses it. A scenario also allows only so many of these events. For both reasons, the state
+// records which of them have happened.
+//
+// A bad fix could pass by causing such an event itself. So only the functions in this file record the events, and only
+// the actions of the faults and the operator call them. If a fix calls stopLeader or stopWorker, the record is missing,
+// and OnlyAllowedFaults fails.
 
 // Injected is what the faults have done.
 type Injected struct {
@@ -12,8 +17,8 @@ type Injected struct {
 	WorkerStuck bool  // the follower's disk hangs
 }
 
-// onlyAllowedFaults reports whether each fault that shows in s comes from its action. A broken stream and a lost reply
-// excuse nothing, so a fix may cause them.
+// onlyAllowedFaults reports whether each fault that shows in s was caused by the fault's own action. No property makes
+// an exception for a broken stream or a lost reply. A fix gains nothing by causing these, so it may do so.
 func onlyAllowedFaults(s *State) bool {
 	return s.LeaderAlive != s.Injected.LeaderDead && s.WorkerStuck == s.Injected.WorkerStuck && s.FirstIndex <= s.Injected.FirstIndex
 }
