@@ -112,3 +112,12 @@ func TestCounterMustReachTwo(t *testing.T) {
 	c.ByName["twice"] = story.Settings{"stride": 2}
 	wantFailure(t, c.validateCounters, counting(0), "")
 }
+
+func TestCommandRepeatsOneSearch(t *testing.T) {
+	e := counting(4)
+	e.Scenarios = e.Scenarios[1:]
+	const want = "mc check counting --scenario twos --set stride=1"
+	if got := command(e, model.Selection{Set: story.Settings{}}); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
