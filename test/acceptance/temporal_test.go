@@ -24,6 +24,7 @@ func TestTemporalAnswers(t *testing.T) {
 		{"livelock --set bound=none --max-memory 8MiB", 20, "can decide only the safety properties", ""},
 		{"assumption", 13, "Answers is violated", "F(Crash)"},
 		{"assumption --set crash=weak", 0, "Answers holds vacuously", ""},
+		{"assumption --set crash=weak -o markdown=-", 0, "Answers has a check that holds only vacuously |", ""},
 		{"saved-trace --checkpoint F --max-depth 3", 13, "counterexample: 1 step", "shortest counterexample: 1 step"},
 		{"saved-trace --checkpoint F", 12, "counterexample: 1 step", "shortest counterexample: 1 step"},
 	} {
