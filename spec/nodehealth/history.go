@@ -15,6 +15,7 @@ type History struct {
 	Records     Containers // the server's records after the last heartbeat, health check, report or recorded Erasure
 	Contact     bool       // it has sent a request since it was last marked DEAD
 	HealedByICR bool       // an incremental report has restored some of its erased records
+	Ordered     bool       // an operator has begun its maintenance, and has not ended it
 	Protected   bool       // it is in maintenance, which began while no DEAD_NODE event of it was pending
 	Window      Window     // only with the setting measure-windows
 }
@@ -89,6 +90,13 @@ func (d *DN) reportTaken(report Report) {
 		d.History.Back = d.History.Accepted
 	}
 }
+
+// inOrderedMaintenance reports whether the datanode is in a maintenance that an operator wants. No other maintenance
+// excuses the records of a DEAD datanode.
+func (d *DN) inOrderedMaintenance() bool { return d.InMaintenance && d.History.Ordered }
+
+// inEndedMaintenance reports whether the datanode is in a maintenance that no operator wants.
+func (d *DN) inEndedMaintenance() bool { return d.InMaintenance && !d.History.Ordered }
 
 // isBack reports whether the datanode is Back, or waits for no report because a fix has not queued one.
 func (d *DN) isBack() bool { return d.History.Back || d.settled() }
