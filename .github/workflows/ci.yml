@@ -1,7 +1,7 @@
-# Searches the specs of the four bugs, runs the README's commands on Linux, macOS and Windows, and all other tests on Linux.
+# Searches the specs of Ozone and Ratis, runs the README's commands on Linux, macOS and Windows, and the gate on Linux.
 #
 # Make only the job invariants a required check. It asks whether a change to a spec has made something worse.
-# The other jobs test mc itself and the bug reports, so they also fail if a change removes a known bug.
+# The other jobs test the reports, their patches and mc itself, so they can also fail after an improvement.
 name: ci
 on:
   push:
@@ -9,7 +9,7 @@ on:
 permissions:
   contents: read
 jobs:
-  invariants: # violations appear at the lines of the specs
+  invariants: # has this change made something worse?
     runs-on: ubuntu-latest
     steps:
     - uses: actions/checkout@v4
@@ -17,14 +17,29 @@ jobs:
       with:
         go-version: 1.26.x
         check-latest: true
-    - run: go build -o /tmp/mc ./cmd/mc
-    - run: .ci/invariants /tmp/mc results # JUnit files, and the graphs of violations
+    - run: mkdir results
+    - run: go test ./spec/... -run TestNoRegression -artifacts -outputdir results
+    - uses: actions/upload-artifact@v4
+      if: failure()
+      with:
+        name: counterexamples # as dot graphs
+        path: results/
+  patches: # what do the reports' patches leave? Violations appear at the lines of the specs.
+    runs-on: ubuntu-latest
+    steps:
+    - uses: actions/checkout@v4
+    - uses: actions/setup-go@v5
+      with:
+        go-version: 1.26.x
+        check-latest: true
+    - run: mkdir results && go build -o /tmp/mc ./cmd/mc
+    - run: /tmp/mc check --fix on -o results/ -o results/on.xml # the graphs of violations, and JUnit
     - run: /tmp/mc bugs -o results/bugs/ # the graphs of the known bugs
-      continue-on-error: true # only the recipe decides
+      continue-on-error: true
     - uses: actions/upload-artifact@v4
       if: always()
       with:
-        name: results
+        name: patches
         path: results/
   systems: # what needs only Go
     strategy:
@@ -59,12 +74,3 @@ jobs:
         java-version: 17
     - uses: temporalio/setup-temporal@v0
     - run: .ci/run # installs the other tools
-  long:
-    runs-on: ubuntu-latest
-    steps:
-    - uses: actions/checkout@v4
-    - uses: actions/setup-go@v5
-      with:
-        go-version: 1.26.x
-        check-latest: true
-    - run: .ci/long

@@ -126,9 +126,9 @@ func TestRecipeSelectsTests(t *testing.T) {
 
 // recipeTests returns the argument of -run in the recipe. The README and the script of the workflow must agree on it.
 func recipeTests(t *testing.T) (pattern string) {
-	for _, file := range []string{"README.md", ".ci/invariants"} {
+	for _, file := range []string{"README.md", ".github/workflows/ci.yml"} {
 		text, err := os.ReadFile(filepath.Join(repository, file))
-		m := regexp.MustCompile(`(?m)^ *go test \./spec/\.\.\. -run (\S+)`).FindStringSubmatch(string(text))
+		m := regexp.MustCompile(`(?m)^ *(?:- run: )?go test \./spec/\.\.\. -run (\S+)`).FindStringSubmatch(string(text))
 		if m == nil || pattern != "" && pattern != m[1] {
 			t.Fatalf("%s: got %q (%v), want go test ./spec/... -run %s", file, m, err, pattern)
 		}
