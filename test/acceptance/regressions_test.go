@@ -114,7 +114,7 @@ func checkEdit(t *testing.T, fields map[string]string, overlay string) {
 // TestRecipeSelectsTests checks that the recipe runs one test in each spec of a bug. If its -run matched nothing, go test would pass.
 func TestRecipeSelectsTests(t *testing.T) {
 	for _, e := range spec.All {
-		if e.Bug == "" {
+		if e.Bugs == nil {
 			continue
 		}
 		list, err := output(repository, "go", "test", "-vet=off", specPackage(e.Name), "-list", recipeTests(t))
