@@ -12,9 +12,9 @@ func picture(p *story.Picture, s *State) {
 		if server.Log.last() == 0 {
 			p.Box(story.Open, "empty")
 		}
-		p.Box(story.Open, "%v in term %d", server.Role, server.Term)
+		p.Box(story.Solid, "%v in term %d", server.Role, server.Term)
 		if server.CommitIndex > 0 {
-			p.Box(story.Open, "commitIndex %d", server.CommitIndex)
+			p.Box(story.Solid, "commitIndex %d", server.CommitIndex)
 		}
 	}
 
@@ -30,6 +30,9 @@ func picture(p *story.Picture, s *State) {
 	}
 	for q := range s.Finished.All() {
 		drawRequest(p, q, "reply due")
+	}
+	if s.unanswered() == 0 {
+		p.Box(story.Open, "none")
 	}
 	if s.ChainFailed {
 		p.Box(story.Bad, "append chain failed")
