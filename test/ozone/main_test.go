@@ -17,7 +17,7 @@ import (
 )
 
 // reproductions lists everything that test/ozone/run runs. Each spec has a file with its part.
-var reproductions = slices.Concat(nodeHealth, bcsidMap, installSnapshot, appendWindow)
+var reproductions = slices.Concat(nodeHealth, bcsidMap, installSnapshot, appendWindow, appendChain)
 
 // A reproduction is an experiment on one release, and its control.
 type reproduction struct {
