@@ -47,7 +47,7 @@ public class Diverge {
     System.out.println("L2 asks for votes. Only its requests arrive.");
     group.deliverOnly(request -> request.isFrom(l2));
     Group.awaitOrGiveUp(() -> l2.hasLed() || f.hasInLog("abandoned"));
-    CompletableFuture<Void> reply = CompletableFuture.completedFuture(null);
+    CompletableFuture<?> reply = CompletableFuture.completedFuture(null);
     if (l2.hasLed()) {
       // L2 commits its first entry with L1, at the index of "abandoned". Its requests to F time
       // out, so it sends that entry again, together with "contested".

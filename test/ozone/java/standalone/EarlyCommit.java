@@ -9,7 +9,7 @@ import java.util.Map;
  * append chain. The heartbeat then advances commitIndex to that index, although the follower's log
  * still has an old leader's entry there.
  *
- * <p>With the argument "control", the follower's flush ends before the election instead of after it.
+ * <p>With the argument "control", the follower's flush ends before the election.
  */
 public class EarlyCommit {
   static final Map<String, String> TIMEOUTS = Diverge.TIMEOUTS;

@@ -10,7 +10,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
-/** The state machine of one server. It records the writes that it applies, and can stall a flush. */
+/** The state machine of a server. It records the writes that it applies, and can stall a flush. */
 class Server extends BaseStateMachine {
   final String name;
   final List<String> applied = new CopyOnWriteArrayList<>();

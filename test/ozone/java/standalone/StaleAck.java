@@ -34,7 +34,7 @@ public class StaleAck {
 
     System.out.println("L1 reaches only F.");
     group.deliverOnly(request -> request.isFrom(l1) && request.isTo(f));
-    CompletableFuture<Void> reply = group.write(l1, "contested");
+    CompletableFuture<?> reply = group.write(l1, "contested");
     Group.await("F accepts \"contested\"", () -> f.hasAccepted("contested"));
     if (control) {
       f.resumeDisk();
@@ -53,8 +53,10 @@ public class StaleAck {
 
     System.out.println("L2 and F go on without L1.");
     group.deliverOnly(request -> !request.isFrom(l1) && !request.isTo(l1));
-    Server leader = group.awaitLeader(l2, f);
-    group.write(leader, "last").get();
+    Server leader;
+    do { // on a busy machine, the leader may change again
+      leader = group.awaitLeader(l2, f);
+    } while (!group.write(leader, "last").get());
     group.report(leader);
   }
 
