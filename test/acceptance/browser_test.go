@@ -299,6 +299,22 @@ func TestKnownBugs(t *testing.T) {
 		row.cells[1].textContent === "✗ found" && row.cells[2].textContent === "✓ not found with the report's patch added")`)
 }
 
+// TestOpensWithFix checks mc explore SPEC --fix on. Its verdict must be about the bug, and not about a witness, so it
+// turns red when the fix is switched off.
+func TestOpensWithFix(t *testing.T) {
+	b := browser(t)
+	for _, e := range bugSpecs() {
+		b.open(serve(t, "all", e.Name, "--fix", "on"), 1400)
+		b.until(`document.querySelector("#verdict.good")?.textContent.includes("can no longer happen")`)
+		b.click("#fix[aria-checked=true]")
+		b.until(`document.querySelector("#verdict.bad") && document.querySelector("#fix[aria-checked=false]")`)
+	}
+
+	// A spec without a report has no patch, but it has fixes.
+	b.open(serve(t, "all", "append-chain", "--fix", "complete"), 1400)
+	b.until(`document.querySelector("#verdict.good")?.textContent.includes("can no longer happen")`)
+}
+
 // TestCure checks that a replay that cannot go on offers the steps that the fix takes instead.
 func TestCure(t *testing.T) {
 	b := browser(t)
@@ -319,7 +335,7 @@ func TestExploreBug(t *testing.T) {
 		b.until(fmt.Sprintf(`document.querySelector(%q)?.textContent.toLowerCase().includes(%q)`, selector, strings.ToLower(text)))
 	}
 	url := serve(t, "all")
-	for _, e := range bugSpecs() {
+	for _, e := range specsOfCode() {
 		for _, bug := range testenv.Sample(4, e.Bugs) {
 			b.open(url+"#spec="+e.Name+"&bug="+bug.ID, 390)
 			says("h1", bug.Title)
