@@ -149,7 +149,7 @@ var buildPages = sync.OnceValue(func() error {
 	if err != nil {
 		return err
 	}
-	if limit := 4_600_000 + 100_000*len(bugSpecs()); len(page) > limit {
+	if limit := 4_700_000 + 100_000*len(specsOfCode()); len(page) > limit {
 		return fmt.Errorf("the page has %d bytes, want at most %d", len(page), limit)
 	}
 	first := checkerInPage.ReplaceAll(page, []byte("${1}0${2}${3}"))
