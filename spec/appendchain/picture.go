@@ -9,9 +9,6 @@ func picture(p *story.Picture, s *State) {
 		for i := Index(1); i <= server.Log.last(); i++ {
 			p.At(styleOf(s, server, i), int(i), "t%d", server.Log[i])
 		}
-		if server.Log.last() == 0 {
-			p.Box(story.Open, "empty")
-		}
 		p.Box(story.Solid, "%v in term %d", server.Role, server.Term)
 		if server.CommitIndex > 0 {
 			p.Box(story.Solid, "commitIndex %d", server.CommitIndex)
