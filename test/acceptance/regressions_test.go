@@ -1,13 +1,15 @@
 package acceptance
 
 import (
-	"cmp"
-	"encoding/json"
+	"errors"
+	"fmt"
+	"go/parser"
+	"go/token"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,169 +18,200 @@ import (
 	"mc/spec"
 )
 
-// TestRegressions puts bugs that Ozone and Ratis once had, and absurd fixes, into the specs, and runs the README's recipe
-// for CI. The first command that fails must show the mechanism, since a maintainer sees no other.
+// requiredTest is the test that CI requires in each spec.
+const requiredTest = "TestNoRegression"
+
+// TestRegressions edits the specs as a maintainer would, and checks the answers. Each case is an
+// archive in testdata/edits/SPEC. Its name begins with one of these:
 //
-// It does the same with the edits of a maintainer in testdata/edits: fixes that are right, partial or harmful, and edits that
-// change no verdict. Each archive describes its case, and has these files:
+//	right-          an edit that the required check must accept in the end
+//	harmful-        an edit that the required check must refuse, or else mc check SPEC if it is meant as a fix
+//	harmful-unseen- a harmful edit that the required check is known to miss
+//	HDDS-, RATIS-   with a number: a bug that upstream once had, or a real commit
 //
-//	spec        the name of the spec
-//	command     the arguments of mc, or a go test command, to run in place of the recipe; this file may be missing
-//	exit        the exit code of that command; this file may be missing
-//	first       a regular expression for the first line of the output; this file may be missing
-//	want        regular expressions, one on each line, for the output with its white space reduced to single spaces
-//	recipe      the same for the output of the recipe, if the case has a command of its own; this file may be missing
-//	a Go file   the lines to replace, a line "=>", and the new lines; the name may occur several times
+// An archive begins with a description. Its sections are then taken in order:
 //
-// Nobody would require a check that refuses right edits. So an edit whose own command passes must also pass the recipe,
-// unless the file recipe says what the recipe has shown about it.
+//   - If the name is a Go file, the section has the code to replace, a line "=>", and the new code.
+//     Comments and layout do not matter in the code to replace.
+//   - Otherwise the name is a command: mc or go, with arguments. The section has a line such as
+//     "exit 1", and then a regular expression on each line. They must match the output, in which
+//     white space is reduced to single spaces.
 //
-// Each case compiles mc, so the commands run only with MC_REGRESSIONS=1, which .ci/long sets. Without it, the test only checks
-// that the specs still have the lines to replace. It is no part of the recipe, so a stale case blocks no maintainer's change.
+// The commands take long, so they run only with MC_REGRESSIONS=1, which .ci/long sets. Without it,
+// the test only checks that the edits still apply. It is no part of the required check, so a stale
+// case blocks no maintainer's change.
 func TestRegressions(t *testing.T) {
-	for _, dir := range []string{"regressions", "edits"} {
-		files, _ := filepath.Glob("testdata/" + dir + "/*.txtar")
-		if files == nil {
-			t.Errorf("testdata/%s has no cases", dir)
-		}
-		for _, file := range files {
-			t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
-				archive, err := txtar.ParseFile(file)
-				if err != nil {
-					t.Fatal(err)
-				}
-				fields, overlay := applyEdits(t, archive)
-				if os.Getenv("MC_REGRESSIONS") != "" {
-					t.Parallel()
-					checkEdit(t, fields, overlay)
-				}
-			})
-		}
+	files, _ := filepath.Glob("testdata/edits/*/*.txtar")
+	if files == nil {
+		t.Fatal("testdata/edits has no cases")
+	}
+	for _, file := range files {
+		specName := filepath.Base(filepath.Dir(file))
+		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
+		t.Run(specName+"/"+name, func(t *testing.T) {
+			archive, err := txtar.ParseFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkName(t, specName, name, archive)
+			sections := applyEdits(t, archive)
+			if os.Getenv("MC_REGRESSIONS") != "" {
+				t.Parallel()
+				runSections(t, sections)
+			}
+		})
 	}
 }
 
-const recipePasses = "the recipe passes"
+var upstreamID = regexp.MustCompile(`^(HDDS|RATIS)-\d+`)
 
-// checkEdit builds mc with an edit, and compares the answers with the files of the edit's archive.
-func checkEdit(t *testing.T, fields map[string]string, overlay string) {
-	program := filepath.Join(t.TempDir(), "mc")
-	if _, err := output(repository, "go", "build", "-ldflags=-w", "-overlay", overlay, "-o", program, "./cmd/mc"); err != nil {
-		t.Fatal(err)
-	}
-	run := func(command string) (got string, exit int) {
-		cmd := exec.Command(program, strings.Fields(command)...)
-		if args, ok := strings.CutPrefix(command, "go test "); ok {
-			cmd = exec.Command("go", append([]string{"test", "-overlay", overlay}, strings.Fields(args)...)...)
+// checkName checks that an archive runs the required check, and expects the answer that its name promises.
+func checkName(t *testing.T, specName, name string, archive *txtar.Archive) {
+	required := "go test " + specPackage(specName) + " -run " + requiredTest
+	var accepted, refused, fixRefused bool
+	for _, section := range archive.Files {
+		passes := strings.HasPrefix(string(section.Data), "exit 0\n")
+		switch section.Name {
+		case required:
+			accepted = accepted || passes
+			refused = refused || !passes
+		case "mc check " + specName:
+			fixRefused = !passes
 		}
-		cmd.Dir = repository
-		var stderr strings.Builder // follows the output, so that a progress line is never the first line
-		cmd.Stderr = &stderr
-		out, _ := cmd.Output()
-		return string(out) + stderr.String(), cmd.ProcessState.ExitCode()
 	}
-	recipe := func() (got string, exit int) {
-		name := fields["spec"]
-		for _, command := range []string{"check " + name + " --fix on", "go test " + specPackage(name) + " -run " + recipeTests(t)} {
-			if got, exit = run(command); exit != 0 {
-				return got, exit
+	var fits bool
+	switch {
+	case !accepted && !refused:
+		t.Fatalf("want a section with the command %s", required)
+	case strings.HasPrefix(name, "right-"), strings.HasPrefix(name, "harmful-unseen-"):
+		fits = accepted
+	case strings.HasPrefix(name, "harmful-"):
+		fits = refused || fixRefused
+	default:
+		fits = upstreamID.MatchString(name)
+	}
+	if !fits {
+		t.Error("the name does not fit the expected answers; see the comment of TestRegressions")
+	}
+}
+
+func isEdit(section txtar.File) bool { return strings.HasSuffix(section.Name, ".go") }
+
+// applyEdits returns the sections of an archive, in which each edit is replaced by the whole edited file.
+func applyEdits(t *testing.T, archive *txtar.Archive) []txtar.File {
+	sections := slices.Clone(archive.Files)
+	sources := map[string]string{}
+	for i, section := range sections {
+		if !isEdit(section) {
+			continue
+		}
+		if sources[section.Name] == "" {
+			original, err := os.ReadFile(filepath.Join(repository, section.Name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			sources[section.Name] = string(original)
+		}
+		before, after, _ := strings.Cut(string(section.Data), "=>\n")
+		edited, err := replaceCode(sources[section.Name], before, after)
+		if err != nil {
+			t.Errorf("the case is out of date; adapt it to %s, since %v", section.Name, err)
+			continue
+		}
+		if _, err := parser.ParseFile(token.NewFileSet(), section.Name, edited, 0); err != nil {
+			t.Errorf("the edited file is no valid Go: %v", err)
+		}
+		sources[section.Name] = edited
+		sections[i].Data = []byte(edited)
+	}
+	if t.Failed() {
+		t.FailNow()
+	}
+	return sections
+}
+
+// runSections writes the edited files and runs the commands, in a copy of the repository.
+func runSections(t *testing.T, sections []txtar.File) {
+	dir := copyModule(t)
+	for _, section := range sections {
+		if isEdit(section) {
+			if err := os.WriteFile(filepath.Join(dir, section.Name), section.Data, 0o666); err != nil {
+				t.Fatal(err)
+			}
+			continue
+		}
+		out, exitCode := runInCopy(t, dir, section.Name)
+		t.Logf("$ %s\n%sexit %d", section.Name, out, exitCode)
+		want := strings.Split(strings.TrimSpace(string(section.Data)), "\n")
+		if got := fmt.Sprint("exit ", exitCode); got != want[0] {
+			t.Errorf("got %s, want %s", got, want[0])
+		}
+		for _, pattern := range want[1:] {
+			if !regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out), " ")) {
+				t.Errorf("want %q in the output", pattern)
 			}
 		}
-		return recipePasses, 0
-	}
-	expect := func(got, patterns string) {
-		if want := strings.Split(patterns, "\n"); !matchesAll(want, strings.Join(strings.Fields(got), " ")) {
-			t.Errorf("want %q in:\n%s", want, got)
-		}
-	}
-
-	var got string
-	var exit int
-	if fields["command"] == "" {
-		got, exit = recipe()
-	} else {
-		got, exit = run(fields["command"])
-	}
-	if want := fields["exit"]; want != "" && want != strconv.Itoa(exit) {
-		t.Errorf("got exit code %d, want %s:\n%s", exit, want, got)
-	}
-	if first, _, _ := strings.Cut(got, "\n"); !regexp.MustCompile(fields["first"]).MatchString(first) {
-		t.Errorf("got the first line %q, want %q in it", first, fields["first"])
-	}
-	expect(got, fields["want"])
-	if fields["command"] != "" && (exit == 0 || fields["recipe"] != "") {
-		got, _ = recipe()
-		expect(got, cmp.Or(fields["recipe"], "^"+recipePasses+"$"))
 	}
 }
 
-// TestRecipeSelectsTests checks that the recipe runs one test in each spec of a bug. If its -run matched nothing, go test would pass.
+// copyModule returns a directory with all that mc and the tests of the specs need.
+func copyModule(t *testing.T) string {
+	dir := t.TempDir()
+	var errs []error
+	for _, name := range []string{"checker", "cli", "cmd", "docs", "internal", "model", "modeltest", "spec", "traces"} {
+		errs = append(errs, os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(repository, name))))
+	}
+	for _, name := range []string{"go.mod", "go.sum"} {
+		text, err := os.ReadFile(filepath.Join(repository, name))
+		errs = append(errs, err, os.WriteFile(filepath.Join(dir, name), text, 0o666))
+	}
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// runInCopy runs a command in dir. If the command is mc, it first builds mc from the code in dir.
+func runInCopy(t *testing.T, dir, command string) (out string, exitCode int) {
+	args := strings.Fields(command)
+	if args[0] == "mc" {
+		args[0] = filepath.Join(dir, "mc")
+		if err := build(dir, args[0], "./cmd/mc"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir = dir
+	// An edit may leave unreachable code, and MC_LONG would widen the required check.
+	cmd.Env = append(os.Environ(), "GOFLAGS=-vet=off "+goFlags, "GOWORK=off", "MC_LONG=")
+	var stderr strings.Builder // follows the output, so that a progress line is never the first line
+	cmd.Stderr = &stderr
+	stdout, _ := cmd.Output()
+	out = string(stdout) + stderr.String()
+	if strings.Contains(out, "[build failed]") {
+		t.Fatal(out)
+	}
+	return out, cmd.ProcessState.ExitCode()
+}
+
+// TestRecipeSelectsTests checks that the README and the workflow name the required test, and that
+// each spec with known bugs has it. If -run matched nothing, go test would pass.
 func TestRecipeSelectsTests(t *testing.T) {
+	command := regexp.MustCompile(`(?m)^ *(- run: )?go test \./spec/\.\.\. -run ` + requiredTest + `\s`)
+	for _, file := range []string{"README.md", "docs/maintaining.md", ".github/workflows/ci.yml"} {
+		if text, err := os.ReadFile(filepath.Join(repository, file)); !command.Match(text) {
+			t.Errorf("%s lacks the command go test ./spec/... -run %s (%v)", file, requiredTest, err)
+		}
+	}
 	for _, e := range spec.All {
 		if e.Bugs == nil {
 			continue
 		}
-		list, err := output(repository, "go", "test", "-vet=off", specPackage(e.Name), "-list", recipeTests(t))
+		list, err := output(repository, "go", "test", "-vet=off", specPackage(e.Name), "-list", requiredTest)
 		if got := regexp.MustCompile(`(?m)^Test\w+`).FindAllString(list, -1); err != nil || len(got) != 1 {
 			t.Errorf("%s: got the tests %q (%v), want one", e.Name, got, err)
 		}
 	}
 }
 
-// recipeTests returns the argument of -run in the recipe. The README and the script of the workflow must agree on it.
-func recipeTests(t *testing.T) (pattern string) {
-	for _, file := range []string{"README.md", ".github/workflows/ci.yml"} {
-		text, err := os.ReadFile(filepath.Join(repository, file))
-		m := regexp.MustCompile(`(?m)^ *(?:- run: )?go test \./spec/\.\.\. -run (\S+)`).FindStringSubmatch(string(text))
-		if m == nil || pattern != "" && pattern != m[1] {
-			t.Fatalf("%s: got %q (%v), want go test ./spec/... -run %s", file, m, err, pattern)
-		}
-		pattern = m[1]
-	}
-	return pattern
-}
-
 func specPackage(name string) string { return "./spec/" + strings.ReplaceAll(name, "-", "") }
-
-func matchesAll(patterns []string, text string) bool {
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).MatchString(text) {
-			return false
-		}
-	}
-	return patterns[0] != ""
-}
-
-// applyEdits returns the files of an archive that are no edits, and a file for go build -overlay with its edits.
-func applyEdits(t *testing.T, archive *txtar.Archive) (fields map[string]string, overlay string) {
-	t.Helper()
-	dir := t.TempDir()
-	write := func(path string, data []byte) {
-		if err := os.WriteFile(path, data, 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	fields, replace := map[string]string{}, map[string]string{}
-	for _, f := range archive.Files {
-		switch text := string(f.Data); f.Name {
-		case "spec", "command", "exit", "first", "want", "recipe":
-			fields[f.Name] = strings.TrimSpace(text)
-		default:
-			original := filepath.Join(repository, f.Name)
-			edited := filepath.Join(dir, strings.ReplaceAll(f.Name, "/", "-"))
-			source, err := os.ReadFile(edited)
-			if err != nil {
-				source, err = os.ReadFile(original)
-			}
-			before, after, _ := strings.Cut(text, "=>\n")
-			if n := strings.Count(string(source), before); err != nil || n != 1 {
-				t.Fatalf("the case is out of date: %s has these lines %d times, want once (%v):\n%s", f.Name, n, err, before)
-			}
-			write(edited, []byte(strings.Replace(string(source), before, after, 1)))
-			replace[original] = edited
-		}
-	}
-	text, _ := json.Marshal(map[string]any{"Replace": replace})
-	overlay = filepath.Join(dir, "overlay.json")
-	write(overlay, text)
-	return fields, overlay
-}
