@@ -70,8 +70,8 @@ type page struct {
 
 var (
 	block     = regexp.MustCompile("(?sm)^```(\\w[\\w .-]*)\n(.*?)^```$")
-	fileName  = regexp.MustCompile(`^// (\w+\.go)\n\n?`)
-	testFile  = regexp.MustCompile(`^// \w+_test\.go\n`)
+	fileName  = regexp.MustCompile(`^// ((?:\w+test/)?\w+\.go)\n\n?`)
+	testFile  = regexp.MustCompile(`^// (\w+test/)?\w+_test\.go\n`)
 	excerpt   = regexp.MustCompile(`(?s)^// (spec/\S+\.go)\n(.*)`)
 	builder   = regexp.MustCompile(`\nfunc (\w+)\(\w* ?\*model\.Config\)`) // names the file of a spec without a file name
 	qualifier = regexp.MustCompile(`\b(\w+)\.[A-Z]`)
@@ -174,7 +174,8 @@ func (p *page) writeGoMod() {
 
 func (p *page) write(name, text string) {
 	p.stale = true
-	if err := os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o644); err != nil {
+	file := filepath.Join(p.dir, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o644)); err != nil {
 		p.Fatal(err)
 	}
 }
@@ -269,6 +270,9 @@ func (p *page) run(line string) (string, error) {
 		line = "ln -s " + filepath.Join(bin, "mc") + " mc"
 	} else if line == "go get "+module+"@latest" { // as .ci/rename writes it; test this checkout, not a release
 		line = fmt.Sprintf("go mod edit -require=%s@v0.0.0 -replace=%[1]s=../mc", module)
+	} else if dir, ok := strings.CutSuffix(line, " "+module+"@latest"); ok && strings.HasPrefix(dir, "go get -C ") {
+		dir = strings.TrimPrefix(dir, "go get -C ")
+		line = fmt.Sprintf("go mod edit -C %s -require=%s@v0.0.0 -replace=%[2]s=../../mc", dir, module)
 	}
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = p.dir
