@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/model"
 	"mc/modeltest"
 )
@@ -43,7 +44,7 @@ func TestSearchInsideASpec(t *testing.T) {
 		inner()
 		return &model.Spec[ring]{Init: []ring{{}}}
 	})
-	if _, err := outer.Machine(model.Selection{}); err != nil {
+	if _, err := catalog.Machine(outer, model.Selection{}); err != nil {
 		t.Error(err)
 	}
 }
@@ -51,9 +52,9 @@ func TestSearchInsideASpec(t *testing.T) {
 // TestBesideASearchThatHangs would time out if a search or Drive waited for another search.
 func TestBesideASearchThatHangs(t *testing.T) {
 	started, release := make(chan bool), make(chan bool)
-	m, _ := ringDefinition(sync.OnceFunc(func() { close(started); <-release })).Machine(model.Selection{})
+	m, _ := catalog.Machine(ringDefinition(sync.OnceFunc(func() { close(started); <-release })), model.Selection{})
 	var hanging sync.WaitGroup
-	hanging.Go(func() { _, _ = checker.Check(t.Context(), m, checker.Options{}) })
+	hanging.Go(func() { _, _ = checker.Check(t.Context(), catalog.Public(m), checker.Options{}) })
 	<-started
 	modeltest.Holds(t, ringDefinition(func() {}), model.Selection{})
 	driveRing(t)
@@ -66,8 +67,8 @@ func TestParallelSearchesAndDrives(t *testing.T) {
 	for n := 2; n < 18; n++ {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			m, _ := e.Machine(model.Selection{Set: map[string]any{"n": n}})
-			if r, _ := checker.Check(t.Context(), m, checker.Options{Traces: true}); r.Distinct != uint64(n) || !r.Passed() {
+			m, _ := catalog.Machine(e, model.Selection{Set: map[string]any{"n": n}})
+			if r, _ := checker.Check(t.Context(), catalog.Public(m), checker.Options{}); r.Distinct != uint64(n) || !r.Passed() {
 				t.Errorf("got %d states and %+v, want %d and a pass", r.Distinct, r.Results, n)
 			}
 			driveRing(t)

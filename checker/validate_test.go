@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/test/machinetest"
 	"mc/model"
 )
@@ -21,20 +22,18 @@ func wantOptionError(t *testing.T, m *model.Machine, o checker.Options, option s
 
 func TestUnknownProperty(t *testing.T) {
 	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
-	for _, index := range []int{m.Property("Misspelt"), len(m.Properties)} {
-		wantOptionError(t, m, checker.Options{Properties: []int{index}}, "Properties")
-	}
+	wantOptionError(t, catalog.Public(m), checker.Options{Properties: []string{"Misspelt"}}, "Properties")
 }
 
 // TestDeletedCheckpoint checks that the files of a search on disk are not continued without their checkpoint.
 func TestDeletedCheckpoint(t *testing.T) {
 	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "states"), MaxMemory: 1 << 10, MaxDepth: 3}
-	if _, err := checker.Check(t.Context(), m, o); err != nil {
+	if _, err := checker.Check(t.Context(), catalog.Public(m), o); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(o.Checkpoint); err != nil {
 		t.Fatal(err)
 	}
-	wantOptionError(t, m, o, "Checkpoint")
+	wantOptionError(t, catalog.Public(m), o, "Checkpoint")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"mc/internal/core/machine"
 	"mc/model/story"
 )
 
@@ -34,14 +35,14 @@ func FuzzSelection(f *testing.F) {
 			return
 		}
 		set := story.Settings{}
-		for _, s := range m.Config.Settings {
+		for _, s := range machine.Of(m).Config.Settings {
 			if !s.Fix {
 				set[s.Name] = s.Value
 			}
 		}
-		again, err := e.Machine(Selection{Scenario: m.Config.Scenario, Set: set, Fix: m.Config.Fixes()})
-		if err != nil || !slices.Equal(again.Config.Settings, m.Config.Settings) {
-			t.Errorf("got %v, %v, want %v", again, err, m.Config.Settings)
+		again, err := e.Machine(Selection{Scenario: machine.Of(m).Config.Scenario, Set: set, Fix: machine.Of(m).Config.Fixes()})
+		if err != nil || !slices.Equal(machine.Of(again).Config.Settings, machine.Of(m).Config.Settings) {
+			t.Errorf("got %v, %v, want %v", again, err, machine.Of(m).Config.Settings)
 		}
 	})
 }

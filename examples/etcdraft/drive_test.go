@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"testing"
 	"time"
@@ -37,8 +38,8 @@ func TestDrive(t *testing.T) {
 				t.Fatal(err)
 			}
 			settings := map[string]string{}
-			for _, s := range m.Config.Settings {
-				settings[s.Name] = s.Value
+			for name, value := range model.SelectionOf(m).Set {
+				settings[name] = fmt.Sprint(value)
 			}
 			modeltest.Drive(t, raft.Definition, modeltest.Adapter[*cluster, raft.State]{
 				Timeout: 5 * time.Minute, // only a hang reaches it

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mc/checker"
+	"mc/internal/catalog"
 	"mc/internal/test/checkertest"
 	"mc/internal/test/machinetest"
 	"mc/model"
@@ -45,7 +46,7 @@ func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8)
 			Properties: []model.Property[network]{model.Reachable("All", func(s *network) bool { return int(s.Got[0]) == len(messages) })},
 		}
 	})
-	return checkertest.Check(t, machinetest.New(t, e, model.Selection{}), checker.Options{Traces: true})
+	return checkertest.Check(t, machinetest.New(t, e, model.Selection{}), checker.Options{})
 }
 
 func pop(s *network, b, a node) { s.Links[a][b].Pop(); s.Got[b]++ }
@@ -100,9 +101,10 @@ func TestInvalidActors(t *testing.T) {
 		func() node { return 0 }, func(node) node { return 0 }, func(uint8) {}, func(uint8) bool { return true },
 	} {
 		for _, action := range []model.Action[network]{receiveOnLink(), model.Do("Idle", func(*network) {})} {
-			_, err := model.Define("links", "", func(*model.Config) *model.Spec[network] {
+			_, err := catalog.Machine(model.Define("links", "", func(*model.Config) *model.Spec[network] {
 				return &model.Spec[network]{Actions: []model.Action[network]{action.By(actor)}}
-			}).Machine(model.Selection{})
+			}), model.Selection{})
+
 			if _, ok := errors.AsType[*model.SpecError](err); !ok || !want.MatchString(err.Error()) {
 				t.Errorf("actor %d: got %v, want a spec error that matches %s", i, err, want)
 			}

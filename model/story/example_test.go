@@ -29,7 +29,7 @@ func Example() {
 	if err != nil {
 		panic(err)
 	}
-	search, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
+	search, err := checker.Check(context.Background(), m, checker.Options{})
 	if err != nil {
 		panic(err)
 	}

@@ -46,7 +46,7 @@ func firstStep(t *testing.T, effect func(*plant)) result.TraceStep {
 			Properties: []model.Property[plant]{model.Always("Empty", func(s *plant) bool { return s.Level == 0 })},
 		}
 	}), model.Selection{})
-	return checkertest.Check(t, m, checker.Options{Traces: true}).Results[0].Trace.Steps[1]
+	return checkertest.Check(t, m, checker.Options{}).Results[0].Trace.Steps[1]
 }
 
 func TestSay(t *testing.T) {

@@ -94,7 +94,7 @@ func Example() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		search, err := checker.Check(context.Background(), m, checker.Options{Traces: true})
+		search, err := checker.Check(context.Background(), m, checker.Options{})
 		if err != nil {
 			log.Fatal(err)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"mc/internal/catalog"
 	"mc/internal/test/testenv"
 	"mc/model"
 	"mc/model/story"
@@ -167,7 +168,7 @@ func TestFirstScreens(t *testing.T) {
 	for _, width := range []int64{1366, 390} {
 		for _, e := range bugSpecs() {
 			shownFirst := []string{"#answer", "#fix"}
-			if m, err := e.Machine(model.Selection{}); err == nil && m.Spec.Picture != nil {
+			if m, err := catalog.Machine(e, model.Selection{}); err == nil && m.Spec.Picture != nil {
 				shownFirst = append(shownFirst, "#stage .picture")
 			}
 			b.open(url, width)

@@ -9,6 +9,8 @@ import (
 	"github.com/dgraph-io/ristretto/v2"
 
 	"mc/checker"
+	"mc/internal/catalog"
+	"mc/internal/core/machine"
 	"mc/model"
 	"mc/model/story"
 	"mc/spec/classic/twophase"
@@ -20,7 +22,7 @@ import (
 // ristretto adds a key in the background, and drops it if it is busy, unless the caller waits for each key. It evicts
 // keys when it is full. A search that forgets may never end, so it stops at five times the number of states.
 func BenchmarkSeenSet(b *testing.B) {
-	m, err := twophase.Definition.Machine(model.Selection{Set: story.Settings{"rms": 7}})
+	m, err := catalog.Machine(twophase.Definition, model.Selection{Set: story.Settings{"rms": 7}})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -31,7 +33,7 @@ func BenchmarkSeenSet(b *testing.B) {
 	}{{"room-for-all", false, 200}, {"room-for-all-waiting", true, 200}, {"room-for-a-tenth-waiting", true, 10}} {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
-				exact, err := checker.Check(b.Context(), m, checker.Options{Workers: 1})
+				exact, err := checker.Check(b.Context(), catalog.Public(m), checker.Options{Workers: 1})
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -49,7 +51,7 @@ func BenchmarkSeenSet(b *testing.B) {
 }
 
 // search returns the states that a breadth-first search takes for new, up to about mostStates.
-func search(b *testing.B, m *model.Machine, room int64, waits bool, mostStates int) (queue [][]byte) {
+func search(b *testing.B, m *machine.Machine, room int64, waits bool, mostStates int) (queue [][]byte) {
 	seen, err := ristretto.NewCache(&ristretto.Config[[]byte, struct{}]{
 		NumCounters: 10 * room, MaxCost: room, BufferItems: 64, IgnoreInternalCost: true,
 	})
