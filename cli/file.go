@@ -11,13 +11,14 @@ import (
 
 // outputFile is a file that is written at the end, completely or not at all.
 type outputFile struct {
-	flag   string // that names it, for errors
-	path   string
-	stream *os.File // open if the file is a device, pipe or standard stream, which cannot be replaced
+	flag string // that names it, for errors
+	path string
+	// stream is open if the file is a device, pipe or standard stream, which cannot be replaced.
+	stream *os.File
 }
 
-// newOutputFile returns the output file that a flag names, after checking that it can be written, so that no search is
-// wasted.
+// newOutputFile returns the output file that a flag names, after checking that it can be written,
+// so that no search is wasted.
 func newOutputFile(flag, path string) (*outputFile, error) {
 	if path == "" {
 		return nil, fmt.Errorf("%s: want a file name", flag)
@@ -46,8 +47,8 @@ func (f *outputFile) absolutePath() string {
 	return filepath.Join(resolveLinks(dir), filepath.Base(f.path))
 }
 
-// probe returns the error that writing the file would cause, without changing the file. If the file is a stream, such
-// as a pipe, probe keeps it open in f.stream.
+// probe returns the error that writing the file would cause, without changing the file. If the file
+// is a stream, such as a pipe, probe keeps it open in f.stream.
 func (f *outputFile) probe() error {
 	existing, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0)
 	switch {
@@ -59,7 +60,8 @@ func (f *outputFile) probe() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
-	// The contents will be written to a temporary file and then renamed, so check that one can be created.
+	// The contents will be written to a temporary file and then renamed, so check that one can be
+	// created.
 	temporary, err := f.createTemporary()
 	if err != nil {
 		return err
@@ -67,8 +69,9 @@ func (f *outputFile) probe() error {
 	return cmp.Or(temporary.Close(), os.Remove(temporary.Name()))
 }
 
-// isStream reports whether f must be written directly instead of being replaced by a new file. That is true for a pipe or
-// a device, and for a file to which standard output or standard error is redirected.
+// isStream reports whether f must be written directly instead of being replaced by a new file. That
+// is true for a pipe or a device, and for a file to which standard output or standard error is
+// redirected.
 func isStream(f *os.File) bool {
 	info, err := f.Stat()
 	if err != nil {
@@ -79,11 +82,12 @@ func isStream(f *os.File) bool {
 	return !info.Mode().IsRegular() || os.SameFile(info, stdout) || os.SameFile(info, stderr)
 }
 
-// createTemporary creates a hidden file with a random name in the directory of f.path. Unlike os.CreateTemp, it uses
-// the default permissions.
+// createTemporary creates a hidden file with a random name in the directory of f.path. Unlike
+// os.CreateTemp, it uses the default permissions.
 func (f *outputFile) createTemporary() (*os.File, error) {
 	dir, base := filepath.Split(f.path)
-	name := fmt.Sprintf(".%.50s.%08x", base, rand.Uint32()) // base is cut, since a name has at most 255 bytes
+	// The base is cut, since a name has at most 255 bytes.
+	name := fmt.Sprintf(".%.50s.%08x", base, rand.Uint32())
 	return os.OpenFile(dir+name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }
 

@@ -28,8 +28,8 @@ var parsed = model.Define("parsed", "counts", func(c *model.Config) *model.Spec[
 	}
 }).With(story.About{Scenarios: []story.Scenario{{Name: "usual", Set: story.Settings{"most": 1}}}})
 
-// FuzzFlags checks that no value of a flag makes mc crash or print a control character, and that an error is printed in
-// lines that begin with the name of the program.
+// FuzzFlags checks that no value of a flag makes mc crash or print a control character, and that an
+// error is printed in lines that begin with the name of the program.
 func FuzzFlags(f *testing.F) {
 	for _, text := range []string{
 		"1", "2GiB", "1e9", "8EiB", "-1", "NaN", "18446744073709551615", "1h30m", "2562047h", "-5s", "0", "most=2,how=so",

@@ -10,8 +10,9 @@ import (
 // the Go heap, which --max-memory does not count, and for other processes.
 const memoryShare = 0.8
 
-// DefaultMemory returns the default of --max-memory in bytes: 80 % of the physical memory, or of the container's
-// (cgroup) limit if that is smaller. It returns 0, for no limit, if both are unknown.
+// DefaultMemory returns the default of --max-memory in bytes: 80 % of the physical memory, or of
+// the container's (cgroup) limit if that is smaller. It returns 0, for no limit, if both are
+// unknown.
 func DefaultMemory() int64 {
 	return shareOfSmallest(memlimit.FromSystem, memlimit.FromCgroup)
 }

@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// TestSharedBuffer checks the advice in docs/trust.md: the race detector finds a write to a local variable of build.
-// It needs cgo, so it is built only with -race. The spec yields while it uses its buffer, so the workers overlap
-// whatever the load and the number of cores are.
+// TestSharedBuffer checks the advice in docs/trust.md: the race detector finds a write to a local
+// variable of build. It needs cgo, so it is built only with -race. The spec yields while it uses
+// its buffer, so the workers overlap whatever the load and the number of cores are.
 func TestSharedBuffer(t *testing.T) {
 	source, err := os.ReadFile("testdata/scratch/main.go")
 	if err != nil {

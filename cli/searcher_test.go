@@ -9,7 +9,8 @@ import (
 	"mc/model/story"
 )
 
-// TestLongTrace checks that a counterexample that is too long for the memory is printed from its end.
+// TestLongTrace checks that a counterexample that is too long for the memory is printed from its
+// end.
 func TestLongTrace(t *testing.T) {
 	type long struct{ N uint16 }
 	specs := []*model.Definition{model.Define("long", "", func(*model.Config) *model.Spec[long] {
@@ -31,7 +32,8 @@ func TestLongTrace(t *testing.T) {
 	}
 }
 
-// TestFamily checks that the name given to ForEach selects its properties, and no other whose name begins with it.
+// TestFamily checks that the name given to ForEach selects its properties, and no other whose name
+// begins with it.
 func TestFamily(t *testing.T) {
 	specs := []*model.Definition{counting("family", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Properties = append(s.Properties, never("Not-one", 1), never("Not", 7),

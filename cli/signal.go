@@ -15,7 +15,11 @@ const sighup, sigpipe = syscall.Signal(1), syscall.Signal(13)
 type signalError syscall.Signal
 
 func (e signalError) Error() string {
-	names := map[syscall.Signal]string{syscall.SIGINT: "SIGINT", syscall.SIGTERM: "SIGTERM", sighup: "SIGHUP"}
+	names := map[syscall.Signal]string{
+		syscall.SIGINT:  "SIGINT",
+		syscall.SIGTERM: "SIGTERM",
+		sighup:          "SIGHUP",
+	}
 	return "interrupted by " + names[syscall.Signal(e)]
 }
 

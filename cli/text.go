@@ -11,7 +11,8 @@ import (
 	"mc/internal/describe/plain"
 )
 
-// columns is the width of the output. It is fixed, so that the output is the same in every terminal.
+// columns is the width of the output. It is fixed, so that the output is the same in every
+// terminal.
 const columns = 80
 
 // textWriter prints escaped text, wrapped to the width of the output.
@@ -19,7 +20,8 @@ type textWriter struct{ w io.Writer }
 
 func (t textWriter) blank() { fmt.Fprintln(t.w) }
 
-// text prints paragraphs, which blank lines separate. An indented paragraph, which is a list or code, keeps its lines.
+// text prints paragraphs, which blank lines separate. An indented paragraph, which is a list or
+// code, keeps its lines.
 func (t textWriter) text(text string) {
 	for i, paragraph := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		if i > 0 {
@@ -35,8 +37,9 @@ func (t textWriter) text(text string) {
 	}
 }
 
-// definition prints an indented term, and its description from the given column on. Each part of the
-// description starts a new line. If the term reaches that column, the description begins below it.
+// definition prints an indented term, and its description from the given column on. Each part of
+// the description starts a new line. If the term reaches that column, the description begins below
+// it.
 func (t textWriter) definition(indent, column int, term string, parts ...string) {
 	var lines []string
 	for _, part := range parts {
@@ -45,7 +48,8 @@ func (t textWriter) definition(indent, column int, term string, parts ...string)
 	head := strings.Repeat(" ", indent) + plain.Escape(term)
 	const minGap = 2 // spaces between the term and its description
 	if len(lines) > 0 && plain.Width(head)+minGap <= column {
-		head, lines = plain.PadRight(head, column)+lines[0], lines[1:]
+		head = plain.PadRight(head, column) + lines[0]
+		lines = lines[1:]
 	}
 	fmt.Fprintln(t.w, head)
 	for _, line := range lines {

@@ -58,16 +58,16 @@ var odd = []*model.Definition{
 	}),
 }
 
-// TestLists checks that no response about an unusual spec has null where a list belongs. The page loops
-// over lists.
+// TestLists checks that no response about an unusual spec has null where a list belongs. The page
+// loops over lists.
 func TestLists(t *testing.T) {
-	for _, e := range odd {
+	for _, def := range odd {
 		for _, request := range []string{
 			`{"ask": "specs"}`, `{"ask": "describe", "spec": %q}`, `{"ask": "check", "spec": %q}`, `{"ask": "successors", "spec": %q}`,
 			`{"ask": "replay", "spec": %q, "path": {"loop": -1}}`,
 			`{"ask": "replay", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "original": {}}`,
 		} {
-			request = strings.ReplaceAll(request, "%q", fmt.Sprintf("%q", e.Name))
+			request = strings.ReplaceAll(request, "%q", fmt.Sprintf("%q", def.Name))
 			var response any
 			if err := json.Unmarshal(Respond(t.Context(), odd, []byte(request), func(uint64) {}), &response); err != nil {
 				t.Fatal(err)
@@ -141,7 +141,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestHangs checks that a step that does not return is reported by a search, and by the successors of its state.
+// TestHangs checks that a step that does not return is reported by a search, and by the successors
+// of its state.
 func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
 
 func testHangs(t *testing.T) {

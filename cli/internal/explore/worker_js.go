@@ -15,7 +15,8 @@ func Serve(specs []*model.Definition) {
 	worker.Set("onmessage", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		request := []byte(args[0].Get("data").String())
 		go func() { // a search must not block the event loop
-			worker.Call("postMessage", string(Respond(context.Background(), specs, request, progress)))
+			response := Respond(context.Background(), specs, request, progress)
+			worker.Call("postMessage", string(response))
 		}()
 		return nil
 	}))

@@ -16,11 +16,12 @@ import (
 	"mc/model"
 )
 
-// Name is the name of the running program, and Program is how a printed command starts it. They differ under go run,
-// which installs nothing.
+// Name is the name of the running program, and Program is how a printed command starts it. They
+// differ under go run, which installs nothing.
 var Name, Program = programNames(os.Args[0])
 
-// goRunFolder matches the directories in which go run keeps a program: a temporary directory, or the build cache.
+// goRunFolder matches the directories in which go run keeps a program: a temporary directory, or
+// the build cache.
 var goRunFolder = regexp.MustCompile(`(go-build\d+/b\d+/exe|/[0-9a-f]{64}-d)$`)
 
 func programNames(file string) (name, program string) {
@@ -38,8 +39,8 @@ func programNames(file string) (name, program string) {
 }
 
 // CheckCommand returns the command line that searches a selection of a spec.
-func CheckCommand(e *model.Definition, sel model.Selection) string {
-	return Program + " check " + plain.ShellQuote(e.Name) + Flags(sel)
+func CheckCommand(def *model.Definition, sel model.Selection) string {
+	return Program + " check " + plain.ShellQuote(def.Name) + Flags(sel)
 }
 
 // Flags returns the flags for a selection, each after a space.
