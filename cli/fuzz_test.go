@@ -22,7 +22,9 @@ var parsed = model.Define("parsed", "counts", func(c *model.Config) *model.Spec[
 	return &model.Spec[state]{
 		Init: []state{first},
 		Actions: []model.Action[state]{
-			model.Act("Inc", func(s *state) bool { return s.N < 3 && (!fixed || s.N < most) }, func(s *state) { s.N++ }),
+			model.Act("Inc", func(s *state) bool {
+				return s.N < 3 && (!fixed || s.N < most)
+			}, func(s *state) { s.N++ }),
 		},
 		Properties: []model.Property[state]{model.Always("Bounded", func(s *state) bool { return s.N <= most })},
 	}
@@ -32,13 +34,15 @@ var parsed = model.Define("parsed", "counts", func(c *model.Config) *model.Spec[
 // error is printed in lines that begin with the name of the program.
 func FuzzFlags(f *testing.F) {
 	for _, text := range []string{
-		"1", "2GiB", "1e9", "8EiB", "-1", "NaN", "18446744073709551615", "1h30m", "2562047h", "-5s", "0", "most=2,how=so",
+		"1", "2GiB", "1e9", "8EiB", "-1", "NaN", "18446744073709551615",
+		"1h30m", "2562047h", "-5s", "0", "most=2,how=so",
 		"on,off", "", "usual", ",", "most=1,most=2", "=", "\xff", "a\nb", "Bounded",
 	} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, flag := range []string{"spec", "fix", "scenario", "set", "property", "max-states", "max-depth", "max-memory", "timeout"} {
+		for _, flag := range []string{"spec", "fix", "scenario", "set",
+			"property", "max-states", "max-depth", "max-memory", "timeout"} {
 			code, printed := runCommand([]*model.Definition{parsed}, "check", "--workers=1", "--"+flag+"="+text)
 			if !slices.Contains([]int{0, 2, 11, 12, 20}, code) {
 				t.Errorf("--%s: got exit code %d:\n%s", flag, code, printed)

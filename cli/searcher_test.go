@@ -37,7 +37,9 @@ func TestLongTrace(t *testing.T) {
 func TestFamily(t *testing.T) {
 	specs := []*model.Definition{counting("family", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
 		s.Properties = append(s.Properties, never("Not-one", 1), never("Not", 7),
-			model.ForEach(model.Between[uint8]("n", 8, 9), func(n uint8) model.Property[counter] { return never("Not", n) }))
+			model.ForEach(model.Between[uint8]("n", 8, 9), func(n uint8) model.Property[counter] {
+				return never("Not", n)
+			}))
 	})}
 	if code, text := runCommand(specs, "check", "--property", "Not"); code != 0 ||
 		!strings.Contains(text, "Not-8") || !strings.Contains(text, "Not-9") {

@@ -32,7 +32,8 @@ func TestShowPackageComment(t *testing.T) {
 //
 // s.go has everything.
 package s`
-	files := fstest.MapFS{"s.go": {Data: []byte(source)}, "s_test.go": {Data: []byte("// A test.\n//\n// Its comment is ignored.\npackage s")}}
+	files := fstest.MapFS{"s.go": {Data: []byte(source)},
+		"s_test.go": {Data: []byte("// A test.\n//\n// Its comment is ignored.\npackage s")}}
 	def := skipping("s", withList(func(a *story.About) { a.Source = files }))
 	_, got := runCommand([]*model.Definition{def}, "show", "--full")
 	const want = "There are two ways:\n\n 1. Up.\n 2. Down.\n\nRun\n\n    mc check s\n    mc show s\n\n"
@@ -46,13 +47,15 @@ func TestShowListsDefaults(t *testing.T) {
 		c.Bool("slow", false, "the disk is slow")
 		return &model.Spec[machinetest.Grid]{Init: []machinetest.Grid{{}}}
 	}).With(story.About{Scenarios: []story.Scenario{{Name: "stall", Default: true, Set: story.Settings{"slow": true}}}})
-	if _, got := runCommand([]*model.Definition{def}, "show", "--full"); !strings.Contains(got, "Settings\n  slow=false") {
+	if _, got := runCommand([]*model.Definition{def}, "show",
+		"--full"); !strings.Contains(got, "Settings\n  slow=false") {
 		t.Errorf("got:\n%s\nwant the default slow=false", got)
 	}
 }
 
 func TestCoverageOfSimulation(t *testing.T) {
-	_, got := runCommand([]*model.Definition{machinetest.GridDefinition(2, nil)}, "check", "--simulate", "2", "--coverage")
+	_, got := runCommand([]*model.Definition{machinetest.GridDefinition(2, nil)},
+		"check", "--simulate", "2", "--coverage")
 	if !strings.Contains(got, "successors generated") {
 		t.Errorf("got:\n%s\nwant a column of generated successors", got)
 	}
@@ -61,7 +64,8 @@ func TestCoverageOfSimulation(t *testing.T) {
 func TestDeadlockAdvisesTerminal(t *testing.T) {
 	for want, terminal := range map[bool]func(*counter) bool{true: nil, false: is(9)} {
 		def := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) { s.Terminal = terminal })
-		if code, text := runCommand([]*model.Definition{def}, "check"); code != 11 || strings.Contains(text, "Spec.Terminal") != want {
+		if code, text := runCommand([]*model.Definition{def}, "check"); code != 11 ||
+			strings.Contains(text, "Spec.Terminal") != want {
 			t.Errorf("got exit code %d, want 11 and advice=%v in:\n%s", code, want, text)
 		}
 	}
@@ -71,7 +75,9 @@ func TestDeclaredTwiceNamesBothLines(t *testing.T) {
 	_, _, line, _ := runtime.Caller(0)
 	first := model.Do("Reset", func(s *counter) { s.N = 0 })
 	second := model.Do("Reset", func(s *counter) { s.N = 1 })
-	def := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) { s.Actions = append(s.Actions, first, second) })
+	def := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
+		s.Actions = append(s.Actions, first, second)
+	})
 	want := fmt.Sprintf(`action Reset is declared twice, at \S+_test.go:%d and at \S+_test.go:%d`, line+1, line+2)
 	if _, got := runCommand([]*model.Definition{def}, "check"); !regexp.MustCompile(want).MatchString(got) {
 		t.Errorf("got %q, want %q", got, want)

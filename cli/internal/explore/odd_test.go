@@ -23,8 +23,10 @@ type counter struct {
 func counting(name string, change func(*model.Spec[counter])) *model.Definition {
 	return model.Define(name, "", func(c *model.Config) *model.Spec[counter] {
 		s := &model.Spec[counter]{
-			Init:       []counter{{}},
-			Actions:    []model.Action[counter]{model.Act("Next", func(s *counter) bool { return s.N < 5 }, func(s *counter) { s.N++ })},
+			Init: []counter{{}},
+			Actions: []model.Action[counter]{model.Act("Next", func(s *counter) bool {
+				return s.N < 5
+			}, func(s *counter) { s.N++ })},
 			Properties: []model.Property[counter]{model.Always("Small", func(s *counter) bool { return s.N < 5 })},
 		}
 		change(s)
@@ -45,11 +47,13 @@ var odd = []*model.Definition{
 		s.Properties = []model.Property[counter]{model.Eventually("Ends", func(s *counter) bool { return s.N == 3 })}
 	}),
 	counting("panics", func(s *model.Spec[counter]) {
-		s.Actions = append(s.Actions, model.Act("Boom", func(s *counter) bool { return s.N == 2 }, func(*counter) { panic("boom") }))
+		s.Actions = append(s.Actions,
+			model.Act("Boom", func(s *counter) bool { return s.N == 2 }, func(*counter) { panic("boom") }))
 	}),
 	counting("refines", func(s *model.Spec[counter]) {
 		s.Properties = []model.Property[counter]{
-			model.Refines("Implements", &model.Spec[counter]{Init: []counter{{}}}, func(s *counter) counter { return counter{N: s.N / 3} }),
+			model.Refines("Implements", &model.Spec[counter]{Init: []counter{{}}},
+				func(s *counter) counter { return counter{N: s.N / 3} }),
 		}
 	}),
 	counting("empty-picture", func(s *model.Spec[counter]) { s.Story.Picture = func(*story.Picture, *counter) {} }),
@@ -63,13 +67,15 @@ var odd = []*model.Definition{
 func TestLists(t *testing.T) {
 	for _, def := range odd {
 		for _, request := range []string{
-			`{"ask": "specs"}`, `{"ask": "describe", "spec": %q}`, `{"ask": "check", "spec": %q}`, `{"ask": "successors", "spec": %q}`,
+			`{"ask": "specs"}`, `{"ask": "describe", "spec": %q}`,
+			`{"ask": "check", "spec": %q}`, `{"ask": "successors", "spec": %q}`,
 			`{"ask": "replay", "spec": %q, "path": {"loop": -1}}`,
 			`{"ask": "replay", "spec": %q, "path": {"steps": ["Next", "None"], "loop": -1}, "original": {}}`,
 		} {
 			request = strings.ReplaceAll(request, "%q", fmt.Sprintf("%q", def.Name))
 			var response any
-			if err := json.Unmarshal(Respond(t.Context(), odd, []byte(request), func(uint64) {}), &response); err != nil {
+			if err := json.Unmarshal(Respond(t.Context(), odd, []byte(request), func(uint64) {}),
+				&response); err != nil {
 				t.Fatal(err)
 			}
 			if at := null(response); at != "" {
@@ -148,11 +154,13 @@ func TestHangs(t *testing.T) { synctest.Test(t, testHangs) }
 func testHangs(t *testing.T) {
 	type state struct{ N uint8 }
 	specs := []*model.Definition{model.Define("hang", "", func(*model.Config) *model.Spec[state] {
-		return &model.Spec[state]{Init: []state{{}}, Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
+		return &model.Spec[state]{Init: []state{{}},
+			Actions: []model.Action[state]{model.Do("Block", func(*state) { <-t.Context().Done() })}}
 	})}
 	for _, op := range []string{"check", "successors"} {
 		request := `{"ask": "` + op + `", "spec": "hang"}`
-		if got := Respond(t.Context(), specs, []byte(request), func(uint64) {}); !strings.Contains(string(got), "does not return") {
+		if got := Respond(t.Context(), specs, []byte(request),
+			func(uint64) {}); !strings.Contains(string(got), "does not return") {
 			t.Errorf("%s: got %s", op, got)
 		}
 	}
