@@ -63,11 +63,11 @@ func TestBesideASearchThatHangs(t *testing.T) {
 }
 
 func TestParallelSearchesAndDrives(t *testing.T) {
-	e := ringDefinition(func() {})
+	def := ringDefinition(func() {})
 	for n := 2; n < 18; n++ {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
-			m, _ := catalog.Machine(e, model.Selection{Set: map[string]any{"n": n}})
+			m, _ := catalog.Machine(def, model.Selection{Set: map[string]any{"n": n}})
 			if r, _ := checker.Check(t.Context(), catalog.Public(m), checker.Options{}); r.Distinct != uint64(n) || !r.Passed() {
 				t.Errorf("got %d states and %+v, want %d and a pass", r.Distinct, r.Results, n)
 			}

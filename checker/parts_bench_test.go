@@ -60,7 +60,7 @@ type wide[P any] struct {
 // searchWide searches a grid of 20^4 such states.
 func searchWide[P any](b *testing.B) {
 	const side = 20
-	e := model.Define("wide", "counters", func(*model.Config) *model.Spec[wide[P]] {
+	def := model.Define("wide", "counters", func(*model.Config) *model.Spec[wide[P]] {
 		return &model.Spec[wide[P]]{
 			Init: []wide[P]{{}},
 			Actions: []model.Action[wide[P]]{model.Act1("Up", model.Below[uint8]("i", 4),
@@ -71,7 +71,7 @@ func searchWide[P any](b *testing.B) {
 			},
 		}
 	})
-	m := machineOf(b, e, model.Selection{})
+	m := machineOf(b, def, model.Selection{})
 	var r *result.Search
 	b.ResetTimer()
 	for range b.N {

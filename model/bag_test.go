@@ -47,7 +47,7 @@ func (s *arrayPost) remove(at uint8) {
 // BenchmarkBag searches the same protocol with a Bag and with an array.
 func BenchmarkBag(b *testing.B) {
 	from, to := model.Below[uint8]("from", 3), model.Below[uint8]("to", 3)
-	for _, e := range []*model.Definition{
+	for _, def := range []*model.Definition{
 		model.Define("bag", "", func(*model.Config) *model.Spec[bagPost] {
 			return &model.Spec[bagPost]{Init: []bagPost{{}}, Terminal: func(*bagPost) bool { return true }, Actions: []model.Action[bagPost]{
 				model.Act2("Send", from, to,
@@ -78,8 +78,8 @@ func BenchmarkBag(b *testing.B) {
 			}}
 		}),
 	} {
-		b.Run(e.Name, func(b *testing.B) {
-			m, err := e.Machine(model.Selection{})
+		b.Run(def.Name, func(b *testing.B) {
+			m, err := def.Machine(model.Selection{})
 			if err != nil {
 				b.Fatal(err)
 			}

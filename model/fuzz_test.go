@@ -14,7 +14,7 @@ import (
 // builds the same machine again, or each error starts with the name of the spec.
 func FuzzSelection(f *testing.F) {
 	type state = struct{ N uint8 }
-	e := Define("e", "an entry", func(c *Config) *Spec[state] {
+	def := Define("e", "an entry", func(c *Config) *Spec[state] {
 		c.Int("n", 1, 0, 3, "a number")
 		Choice(c, "how", "so", "a choice", "so", "or so")
 		c.Fix("mend", "a fix")
@@ -26,7 +26,7 @@ func FuzzSelection(f *testing.F) {
 		f.Add(s[0], s[1], s[2], s[3])
 	}
 	f.Fuzz(func(t *testing.T, scenario, name, value, fixes string) {
-		m, err := e.Machine(Selection{Scenario: scenario, Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
+		m, err := def.Machine(Selection{Scenario: scenario, Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
 		if err != nil {
 			var spec *SpecError
 			if errors.As(err, &spec) || !strings.HasPrefix(err.Error(), "e: ") {
@@ -40,7 +40,7 @@ func FuzzSelection(f *testing.F) {
 				set[s.Name] = s.Value
 			}
 		}
-		again, err := e.Machine(Selection{Scenario: machine.Of(m).Config.Scenario, Set: set, Fix: machine.Of(m).Config.Fixes()})
+		again, err := def.Machine(Selection{Scenario: machine.Of(m).Config.Scenario, Set: set, Fix: machine.Of(m).Config.Fixes()})
 		if err != nil || !slices.Equal(machine.Of(again).Config.Settings, machine.Of(m).Config.Settings) {
 			t.Errorf("got %v, %v, want %v", again, err, machine.Of(m).Config.Settings)
 		}

@@ -104,7 +104,7 @@ func TestProblems(t *testing.T) {
 // TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
 func TestNameSelectsParts(t *testing.T) {
 	for _, fair := range []bool{false, true} {
-		e := definition(func(s *model.Spec[state]) {
+		def := definition(func(s *model.Spec[state]) {
 			up := model.Act("Up", func(s *state) bool { return s.N < 3 }, func(s *state) { s.N++ })
 			abstract := &model.Spec[state]{Init: s.Init, Actions: []model.Action[state]{up.Fair(model.Weak)}}
 			s.Optional = []model.Property[state]{model.Refines("L", abstract, func(s *state) state { return *s })}
@@ -112,8 +112,8 @@ func TestNameSelectsParts(t *testing.T) {
 				s.Actions = abstract.Actions
 			}
 		})
-		holds := !reported(t, func(t testing.TB) { Holds(t, e, model.Selection{}, "L") }).failed
-		violated := !reported(t, func(t testing.TB) { Violated(t, e, model.Selection{}, "L") }).failed
+		holds := !reported(t, func(t testing.TB) { Holds(t, def, model.Selection{}, "L") }).failed
+		violated := !reported(t, func(t testing.TB) { Violated(t, def, model.Selection{}, "L") }).failed
 		if holds != fair || violated == fair {
 			t.Errorf("fair %v: Holds passes: %v; Violated passes: %v", fair, holds, violated)
 		}
@@ -121,7 +121,7 @@ func TestNameSelectsParts(t *testing.T) {
 }
 
 func TestAssertion(t *testing.T) {
-	e := definition(func(s *model.Spec[state]) {
+	def := definition(func(s *model.Spec[state]) {
 		s.Actions[0] = model.Do("Up", func(s *state) { s.N++; model.Assert(s.N < 3, "below three") })
 	})
 	adapter := func(states int) Adapter[*state, state] {
@@ -133,14 +133,14 @@ func TestAssertion(t *testing.T) {
 		}
 	}
 	for name, test := range map[string]func(testing.TB){
-		"Holds":           func(t testing.TB) { Holds(t, e, model.Selection{}, "Small") },
-		"Drive":           func(t testing.TB) { Drive(t, e, adapter(0)) },
-		"Drive in a walk": func(t testing.TB) { Drive(t, e, adapter(1)) },
-		"Replay":          func(t testing.TB) { Replay(t, e, adapter(0), "Up", "Up", "Up", "Up") },
+		"Holds":           func(t testing.TB) { Holds(t, def, model.Selection{}, "Small") },
+		"Drive":           func(t testing.TB) { Drive(t, def, adapter(0)) },
+		"Drive in a walk": func(t testing.TB) { Drive(t, def, adapter(1)) },
+		"Replay":          func(t testing.TB) { Replay(t, def, adapter(0), "Up", "Up", "Up", "Up") },
 	} {
 		if got := reported(t, test); !got.failed || !strings.Contains(got.text.String(), `"below three" fails`) {
 			t.Errorf("%s: got %q, want a failed assertion", name, got.text.String())
 		}
 	}
-	Violated(t, e, model.Selection{}, "Assertions")
+	Violated(t, def, model.Selection{}, "Assertions")
 }

@@ -51,7 +51,7 @@ func (l *line) here() bool {
 // vetted returns the diagnostics for a spec that spoil has changed.
 func vetted(t *testing.T, spoil func(s spec)) (found []vet.Diagnostic) {
 	t.Helper()
-	e := model.Define("s", "", func(c *model.Config) *model.Spec[S] {
+	def := model.Define("s", "", func(c *model.Config) *model.Spec[S] {
 		limit := Number(c.Int("limit", 2, 1, 3, "comings"))
 		fixed := c.Fix("patient", "clients come one by one")
 		s := &model.Spec[S]{
@@ -77,7 +77,7 @@ func vetted(t *testing.T, spoil func(s spec)) (found []vet.Diagnostic) {
 		return s
 	})
 	synctest.Test(t, func(t *testing.T) { // only a step that sleeps can reach the timeout
-		r := vet.Spec(t.Context(), e, checker.Options{StepTimeout: 50 * time.Millisecond})
+		r := vet.Spec(t.Context(), def, checker.Options{StepTimeout: 50 * time.Millisecond})
 		if len(r.Incomplete) > 0 && len(r.Diagnostics) == 0 {
 			t.Errorf("incomplete: %v", r.Incomplete)
 		}

@@ -34,7 +34,7 @@ var (
 
 // searchLinks searches a spec in which east sends the messages to west, which gets them with the given action.
 func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8) *result.Search {
-	e := model.Define("links", "", func(*model.Config) *model.Spec[network] {
+	def := model.Define("links", "", func(*model.Config) *model.Spec[network] {
 		return &model.Spec[network]{
 			Init: []network{{}},
 			Actions: []model.Action[network]{
@@ -46,7 +46,7 @@ func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8)
 			Properties: []model.Property[network]{model.Reachable("All", func(s *network) bool { return int(s.Got[0]) == len(messages) })},
 		}
 	})
-	return checkertest.Check(t, machinetest.New(t, e, model.Selection{}), checker.Options{})
+	return checkertest.Check(t, machinetest.New(t, def, model.Selection{}), checker.Options{})
 }
 
 func pop(s *network, b, a node) { s.Links[a][b].Pop(); s.Got[b]++ }

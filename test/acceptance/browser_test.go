@@ -166,13 +166,13 @@ func TestFirstScreens(t *testing.T) {
 	b := browser(t)
 	url := strings.Replace(explorer(t), "page.html", "first.html", 1)
 	for _, width := range []int64{1366, 390} {
-		for _, e := range bugSpecs() {
+		for _, def := range bugSpecs() {
 			shownFirst := []string{"#answer", "#fix"}
-			if m, err := catalog.Machine(e, model.Selection{}); err == nil && m.Spec.Picture != nil {
+			if m, err := catalog.Machine(def, model.Selection{}); err == nil && m.Spec.Picture != nil {
 				shownFirst = append(shownFirst, "#stage .picture")
 			}
 			b.open(url, width)
-			b.click(fmt.Sprintf(`#bugs a[href="#spec=%s"]`, e.Name))
+			b.click(fmt.Sprintf(`#bugs a[href="#spec=%s"]`, def.Name))
 			b.until(`document.querySelector("#verdict.bad") && document.querySelector("#table a.bad")`)
 			b.fits()
 			visible(b, append(shownFirst, "#lead")...)
@@ -304,8 +304,8 @@ func TestKnownBugs(t *testing.T) {
 // turns red when the fix is switched off.
 func TestOpensWithFix(t *testing.T) {
 	b := browser(t)
-	for _, e := range bugSpecs() {
-		b.open(serve(t, "all", e.Name, "--fix", "on"), 1400)
+	for _, def := range bugSpecs() {
+		b.open(serve(t, "all", def.Name, "--fix", "on"), 1400)
 		b.until(`document.querySelector("#verdict.good")?.textContent.includes("can no longer happen")`)
 		b.click("#fix[aria-checked=true]")
 		b.until(`document.querySelector("#verdict.bad") && document.querySelector("#fix[aria-checked=false]")`)
@@ -336,9 +336,9 @@ func TestExploreBug(t *testing.T) {
 		b.until(fmt.Sprintf(`document.querySelector(%q)?.textContent.toLowerCase().includes(%q)`, selector, strings.ToLower(text)))
 	}
 	url := serve(t, "all")
-	for _, e := range specsOfCode() {
-		for _, bug := range testenv.Sample(4, e.Bugs) {
-			b.open(url+"#spec="+e.Name+"&bug="+bug.ID, 390)
+	for _, def := range specsOfCode() {
+		for _, bug := range testenv.Sample(4, def.Bugs) {
+			b.open(url+"#spec="+def.Name+"&bug="+bug.ID, 390)
 			says("h1", bug.Title)
 			says("#verdict.bad", bug.ID+" is found")
 			b.fits()
@@ -577,9 +577,9 @@ func oddSpecs() []*model.Definition {
 		}),
 		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Story.Picture = func(*story.Picture, *Small) {} }),
 	}
-	for _, e := range specs {
-		if e != endless && e != spins {
-			odd = append(odd, e)
+	for _, def := range specs {
+		if def != endless && def != spins {
+			odd = append(odd, def)
 		}
 	}
 	return odd
@@ -588,9 +588,9 @@ func oddSpecs() []*model.Definition {
 func TestOddSpecs(t *testing.T) {
 	b := browser(t)
 	url := serve(t, "odd")
-	for _, e := range oddSpecs() {
-		b.open(url+"#spec="+e.Name, 390)
-		if e.Name == "no-start" {
+	for _, def := range oddSpecs() {
+		b.open(url+"#spec="+def.Name, 390)
+		if def.Name == "no-start" {
 			b.until(`document.querySelector("#alert")?.textContent.includes("The spec has no initial state")`)
 			continue
 		}
@@ -599,7 +599,7 @@ func TestOddSpecs(t *testing.T) {
 		valueOf[int](b, `document.querySelectorAll("details").forEach(d => { d.open = true }), 0`)
 		b.until(`document.querySelector("#more").childElementCount > 1`)
 		if valueOf[bool](b, `!!document.querySelector("#alert")`) {
-			t.Errorf("%s: got an error: %s", e.Name, valueOf[string](b, `document.querySelector("#alert").textContent`))
+			t.Errorf("%s: got an error: %s", def.Name, valueOf[string](b, `document.querySelector("#alert").textContent`))
 		}
 	}
 }

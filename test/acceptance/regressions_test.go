@@ -203,13 +203,13 @@ func TestRecipeSelectsTests(t *testing.T) {
 			t.Errorf("%s lacks the command go test ./spec/... -run %s (%v)", file, requiredTest, err)
 		}
 	}
-	for _, e := range spec.All {
-		if e.Bugs == nil {
+	for _, def := range spec.All {
+		if def.Bugs == nil {
 			continue
 		}
-		list, err := output(repository, "go", "test", "-vet=off", specPackage(e.Name), "-list", requiredTest)
+		list, err := output(repository, "go", "test", "-vet=off", specPackage(def.Name), "-list", requiredTest)
 		if got := regexp.MustCompile(`(?m)^Test\w+`).FindAllString(list, -1); err != nil || len(got) != 1 {
-			t.Errorf("%s: got the tests %q (%v), want one", e.Name, got, err)
+			t.Errorf("%s: got the tests %q (%v), want one", def.Name, got, err)
 		}
 	}
 }
