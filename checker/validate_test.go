@@ -25,7 +25,8 @@ func TestUnknownProperty(t *testing.T) {
 	wantOptionError(t, catalog.Public(m), checker.Options{Properties: []string{"Misspelt"}}, "Properties")
 }
 
-// TestDeletedCheckpoint checks that the files of a search on disk are not continued without their checkpoint.
+// TestDeletedCheckpoint checks that the files of a search on disk are not continued without their
+// checkpoint.
 func TestDeletedCheckpoint(t *testing.T) {
 	m := machinetest.New(t, machinetest.GridDefinition(2, nil), model.Selection{})
 	o := checker.Options{Checkpoint: filepath.Join(t.TempDir(), "states"), MaxMemory: 1 << 10, MaxDepth: 3}

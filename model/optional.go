@@ -2,8 +2,8 @@ package model
 
 import "fmt"
 
-// Optional holds either an identifier or nothing. The zero value holds nothing, and == compares values: s.Holder ==
-// model.Some(c).
+// Optional holds either an identifier or nothing. The zero value holds nothing, and == compares
+// values: s.Holder == model.Some(c).
 type Optional[E integer] struct {
 	some bool
 	id   E // 0 unless some

@@ -17,9 +17,9 @@ type integer interface {
 	~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int8 | ~int16 | ~int32 | ~int64
 }
 
-// Set is a set of identifiers, stored as a bit mask of type W. A Set[Client, uint8] can hold the clients 0 to 7. Any
-// other identifier makes its methods panic, which mc reports as a spec error. The zero value is empty, and == compares
-// sets.
+// Set is a set of identifiers, stored as a bit mask of type W. A Set[Client, uint8] can hold the
+// clients 0 to 7. Any other identifier makes its methods panic, which mc reports as a spec error.
+// The zero value is empty, and == compares sets.
 type Set[E integer, W unsigned] struct {
 	bits W `wrap:"ok"`
 }
@@ -32,7 +32,8 @@ func (s Set[E, W]) bit(e E) W {
 	return 1 << uint64(e)
 }
 
-// memberError is the panic value of Set.bit. It formats its message lazily, so that Set.bit stays small enough to inline.
+// memberError is the panic value of Set.bit. It formats its message lazily, so that Set.bit stays
+// small enough to inline.
 type memberError[E any, W unsigned] struct{ member E }
 
 func (e memberError[E, W]) Error() string {
@@ -48,7 +49,8 @@ func (s *Set[E, W]) Add(e E) { s.bits |= s.bit(e) }
 // Remove removes e.
 func (s *Set[E, W]) Remove(e E) { s.bits &^= s.bit(e) }
 
-// RemoveFunc removes the elements for which p is true. The set changes only after the last call of p.
+// RemoveFunc removes the elements for which p is true. The set changes only after the last call of
+// p.
 func (s *Set[E, W]) RemoveFunc(p func(E) bool) {
 	kept := *s
 	for e := range s.All() {
@@ -102,7 +104,8 @@ func (s Set[E, W]) Any(p func(E) bool) bool { return !s.Every(func(e E) bool { r
 // String returns text like {a, b}.
 func (s Set[E, W]) String() string { return "{" + joined(s.All()) + "}" }
 
-// All yields the elements in ascending order, as they were when All was called. The loop may change the set.
+// All yields the elements in ascending order, as they were when All was called. The loop may change
+// the set.
 func (s Set[E, W]) All() iter.Seq[E] {
 	return func(yield func(E) bool) {
 		for b := uint64(s.bits); b != 0; b &= b - 1 {

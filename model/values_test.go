@@ -233,7 +233,8 @@ type testedCollection interface {
 	RemoveFunc(func(uint8) bool)
 }
 
-// TestChangesInLoops applies random operations to each collection and to a slice, also in nested loops over All.
+// TestChangesInLoops applies random operations to each collection and to a slice, also in nested
+// loops over All.
 func TestChangesInLoops(t *testing.T) {
 	const capacity = 8
 	var (

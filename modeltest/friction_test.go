@@ -16,7 +16,8 @@ type buffered struct {
 	N    uint8
 }
 
-// bufferEntry has a buffer that is emptied in the background, and a number that has nothing to do with it.
+// bufferEntry has a buffer that is emptied in the background, and a number that has nothing to do
+// with it.
 var bufferEntry = model.Define("buffer", "", func(*model.Config) *model.Spec[buffered] {
 	return &model.Spec[buffered]{
 		Init: []buffered{{}},

@@ -101,7 +101,8 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-// TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract spec too.
+// TestNameSelectsParts checks that the name of a refinement stands for the fairness of its abstract
+// spec too.
 func TestNameSelectsParts(t *testing.T) {
 	for _, fair := range []bool{false, true} {
 		def := definition(func(s *model.Spec[state]) {

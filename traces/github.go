@@ -13,9 +13,9 @@ const (
 	maxGitHubTitle   = 200  // keeps it on one line
 )
 
-// WriteGitHub writes a workflow command for each violation, each error, and each verdict that is incomplete, vacuous or
-// assumes a reduction. GitHub Actions shows the commands as annotations next to the lines of the spec. It ignores the
-// options, and returns the error of w.
+// WriteGitHub writes a workflow command for each violation, each error, and each verdict that is
+// incomplete, vacuous or assumes a reduction. GitHub Actions shows the commands as annotations next
+// to the lines of the spec. It ignores the options, and returns the error of w.
 func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	var b strings.Builder
 	for _, search := range d.Searches() {
@@ -28,7 +28,8 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 	return write(w, b.String())
 }
 
-// annotation returns the workflow command "::severity properties::message" for a test with the given details.
+// annotation returns the workflow command "::severity properties::message" for a test with the
+// given details.
 func (t *junitCase) annotation(details string) string {
 	severity := "warning"
 	if t.Failure != nil || t.Error != nil && t.Error.Type == "spec error" {

@@ -5,8 +5,8 @@ import (
 	"mc/model/result"
 )
 
-// isQualified reports whether a verdict means less than its word: it is vacuous, assumes a reduction, or
-// applies only within the constraint.
+// isQualified reports whether a verdict means less than its word: it is vacuous, assumes a
+// reduction, or applies only within the constraint.
 func isQualified(r *result.Result) bool { return r.Vacuous || assumption(r) != "" || r.Pruned > 0 }
 
 // assumption returns the reductions that a verdict rests on although they were only sampled, or "".

@@ -220,8 +220,8 @@ var specErrors = []struct {
 	}},
 }
 
-// TestSpecErrors checks that each error is reported with its line, and nothing else, and that there is no diagnostic
-// without the error. The line is the one that calls l.here.
+// TestSpecErrors checks that each error is reported with its line, and nothing else, and that there
+// is no diagnostic without the error. The line is the one that calls l.here.
 func TestSpecErrors(t *testing.T) {
 	for _, c := range specErrors {
 		t.Run(c.name, func(t *testing.T) {
@@ -265,8 +265,8 @@ func TestUnbuilt(t *testing.T) {
 	}
 }
 
-// The order of a small map is often the same several times in a row. That must not look like a build function that
-// keeps a value.
+// The order of a small map is often the same several times in a row. That must not look like a
+// build function that keeps a value.
 func TestMapOrderIsNotBlamedOnBuild(t *testing.T) {
 	two := map[Number]bool{2: true, 3: true}
 	for range testenv.Size(40, 1000) {

@@ -8,8 +8,8 @@ import (
 )
 
 func start(cmd *exec.Cmd) (kill func(), err error) {
-	// The leader of the group is a shell that kills the group at the end of its input. Only this process has the
-	// other end of the pipe, and the kernel closes that however the process ends.
+	// The leader of the group is a shell that kills the group at the end of its input. Only this
+	// process has the other end of the pipe, and the kernel closes that however the process ends.
 	leader := exec.Command("/bin/sh", "-c", "read line; kill -9 0")
 	leader.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	pipe, err := leader.StdinPipe()

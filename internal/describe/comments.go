@@ -36,9 +36,11 @@ func CommentsIn(source fs.FS) *Comments {
 	return c
 }
 
-// read adds the package comment of a file, and the comments of its functions and of the fields of its struct types.
+// read adds the package comment of a file, and the comments of its functions and of the fields of
+// its struct types.
 func (c *Comments) read(f *ast.File) {
-	// The sections under headings are for readers of the source. Parsing and printing a comment gives plain text.
+	// The sections under headings are for readers of the source. Parsing and printing a comment
+	// gives plain text.
 	introduction, _, _ := strings.Cut(f.Doc.Text(), "\n\n# ")
 	if _, story, ok := strings.Cut(introduction, "\n\n"); ok {
 		c.Story = string(new(comment.Printer).Text(new(comment.Parser).Parse(story)))
@@ -61,8 +63,8 @@ func (c *Comments) read(f *ast.File) {
 		}
 		for _, field := range s.Fields.List {
 			for _, name := range field.Names {
-				// Use the comment at the end of the line, unless the one above begins with the name of the field. Any
-				// other comment above is the title of a group of fields.
+				// Use the comment at the end of the line, unless the one above begins with the name
+				// of the field. Any other comment above is the title of a group of fields.
 				text := field.Comment.Text()
 				if above := field.Doc.Text(); strings.HasPrefix(above, name.Name+" ") {
 					text = above

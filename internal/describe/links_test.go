@@ -32,7 +32,8 @@ var (
 	from, to = model.Below[node]("from", 2), model.Below[node]("to", 2)
 )
 
-// searchLinks searches a spec in which east sends the messages to west, which gets them with the given action.
+// searchLinks searches a spec in which east sends the messages to west, which gets them with the
+// given action.
 func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8) *result.Search {
 	def := model.Define("links", "", func(*model.Config) *model.Spec[network] {
 		return &model.Spec[network]{

@@ -1,4 +1,5 @@
-// Package flagvalue parses the values of flags, for mc and mc-cluster. Its parsers are arguments of FlagSet.Func.
+// Package flagvalue parses the values of flags, for mc and mc-cluster. Its parsers are arguments of
+// FlagSet.Func.
 package flagvalue
 
 import (

@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// Hash returns a hash of the running executable, or random text if the file cannot be read. On systems other than
-// Linux, call it early, before a new build can replace the file.
+// Hash returns a hash of the running executable, or random text if the file cannot be read. On
+// systems other than Linux, call it early, before a new build can replace the file.
 var Hash = sync.OnceValue(func() string {
 	f, err := os.Open("/proc/self/exe") // the file that is running, even if its name now belongs to another one
 	if err != nil {

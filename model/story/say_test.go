@@ -83,7 +83,8 @@ func TestSourceLines(t *testing.T) {
 	}
 }
 
-// TestSayInParallel checks that a step gets no clauses from other searches and traces that run at the same time.
+// TestSayInParallel checks that a step gets no clauses from other searches and traces that run at
+// the same time.
 func TestSayInParallel(t *testing.T) {
 	var all sync.WaitGroup
 	for i := range 8 {

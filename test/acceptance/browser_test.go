@@ -46,8 +46,9 @@ func browser(t *testing.T) *tab {
 		}
 	}
 	testenv.Need(t, program, "--version")
-	// The sandbox cannot start as root, nor under the AppArmor rules of Ubuntu 23.10 and later, which GitHub's runners have:
-	// see issue 12096 of actions/runner-images. The tests open only pages of mc.
+	// The sandbox cannot start as root, nor under the AppArmor rules of Ubuntu 23.10 and later,
+	// which GitHub's runners have: see issue 12096 of actions/runner-images. The tests open only
+	// pages of mc.
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	t.Cleanup(cancel)
@@ -92,8 +93,8 @@ func (b *tab) open(url string, width int64) {
 	}
 }
 
-// click clicks on an element when it is visible. It does not click at its position, since a result that
-// arrives in between may move it.
+// click clicks on an element when it is visible. It does not click at its position, since a result
+// that arrives in between may move it.
 func (b *tab) click(selector string) {
 	b.Helper()
 	b.until(fmt.Sprintf(`(e => e?.checkVisibility() && !e.disabled && (e.click(), true))(document.querySelector(%q))`, selector))
@@ -134,7 +135,8 @@ func explorer(t *testing.T) string {
 	return "file://" + filepath.Join(bin, "page.html")
 }
 
-// checkerInPage matches the size of the model checker in a page, and its code. The groups are the text around them.
+// checkerInPage matches the size of the model checker in a page, and its code. The groups are the
+// text around them.
 var checkerInPage = regexp.MustCompile(`(?s)(id="worker" data-size=")\d+(.*id="module">).*(</script>)`)
 
 // buildPages writes a page with mc explore, and the same page without the model checker.
@@ -160,8 +162,8 @@ var buildPages = sync.OnceValue(func() error {
 	return os.WriteFile(filepath.Join(bin, "first.html"), first, 0o666)
 })
 
-// TestFirstScreens opens each bug, switches on its fix and reopens the link, on a desktop and on a phone.
-// The page lacks the model checker: readers see all of this without waiting for it.
+// TestFirstScreens opens each bug, switches on its fix and reopens the link, on a desktop and on a
+// phone. The page lacks the model checker: readers see all of this without waiting for it.
 func TestFirstScreens(t *testing.T) {
 	b := browser(t)
 	url := strings.Replace(explorer(t), "page.html", "first.html", 1)
@@ -219,7 +221,8 @@ func (b *tab) enter() {
 	b.until(`document.activeElement === document.body`)
 }
 
-// TestKeyboard opens a bug, switches on its fix, goes back one step and takes another one, with keys alone.
+// TestKeyboard opens a bug, switches on its fix, goes back one step and takes another one, with
+// keys alone.
 func TestKeyboard(t *testing.T) {
 	b := browser(t)
 	b.open(explorer(t), 1366)
@@ -261,8 +264,8 @@ func visible(b *tab, selectors ...string) {
 	}
 }
 
-// TestOtherWays switches the fix in traces that do not end with it: one that was found with another fix, one whose
-// violation occurs in other ways, and one without a violation.
+// TestOtherWays switches the fix in traces that do not end with it: one that was found with another
+// fix, one whose violation occurs in other ways, and one without a violation.
 func TestOtherWays(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)
@@ -294,14 +297,15 @@ func TestKnownBugs(t *testing.T) {
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
 
-	// HDDS-17067.4 is always searched with the patch. Only the column whose fixes lack the patch has to say so.
+	// HDDS-17067.4 is always searched with the patch. Only the column whose fixes lack the patch
+	// has to say so.
 	b.open(serve(t, "all", "node-health", "--fix", "recheck-heartbeat-age"), 1400)
 	b.until(`[...document.querySelectorAll("#known tr")].some(row => row.textContent.startsWith("HDDS-17067.4") &&
 		row.cells[1].textContent === "✗ found" && row.cells[2].textContent === "✓ not found with the report's patch added")`)
 }
 
-// TestOpensWithFix checks mc explore SPEC --fix on. Its verdict must be about the bug, and not about a witness, so it
-// turns red when the fix is switched off.
+// TestOpensWithFix checks mc explore SPEC --fix on. Its verdict must be about the bug, and not
+// about a witness, so it turns red when the fix is switched off.
 func TestOpensWithFix(t *testing.T) {
 	b := browser(t)
 	for _, def := range bugSpecs() {
@@ -350,7 +354,8 @@ func TestExploreBug(t *testing.T) {
 		}
 	}
 
-	// With its fix, the counterexample of a bug is replayed. The checkbox of the fix keeps the bug too.
+	// With its fix, the counterexample of a bug is replayed. The checkbox of the fix keeps the bug
+	// too.
 	b.open(serve(t, "all", "finding-1", "--fix", "hold-apply"), 1400)
 	says("h1", "finding-1")
 	says("#fix[aria-checked=true]", "hold-apply")
@@ -398,7 +403,8 @@ func TestStepsWithoutStory(t *testing.T) {
 	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("Consensus is violated")`)
 }
 
-// TestOwnPath checks that the page names a violation when the user's own step reaches it, and not before.
+// TestOwnPath checks that the page names a violation when the user's own step reaches it, and not
+// before.
 func TestOwnPath(t *testing.T) {
 	b := browser(t)
 	steps := "&step=StreamInit(writer=w1)&step=AppendMidPutBlock(writer=w1)&step=Crash&step=Restart&step=ApplyBegin&step=ApplyBegin"
@@ -445,7 +451,8 @@ func TestHonest(t *testing.T) {
 	}
 }
 
-// flawedFixes has a fix that always removes the violation of Bounded. The setting flaw selects what else is wrong.
+// flawedFixes has a fix that always removes the violation of Bounded. The setting flaw selects what
+// else is wrong.
 var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Small]) {
 	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock", "old", "added", "witness", "never", "asserts", "hangs")
 	fixed, other := c.Fix("stop", ""), c.OptionalFix("other", "")
@@ -473,7 +480,8 @@ var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Sma
 	ID: "B", Source: story.Ours, Properties: []string{"Other"}, Fix: []string{"other"}, Breaks: map[string][]string{"Other": nil},
 }}})
 
-// TestBannerOfFix checks that the verdict is green only if all checks of the scenario pass with the fix.
+// TestBannerOfFix checks that the verdict is green only if all checks of the scenario pass with the
+// fix.
 func TestBannerOfFix(t *testing.T) {
 	b := browser(t)
 	url := serve(t, "fixes")
@@ -495,7 +503,8 @@ func TestBannerOfFix(t *testing.T) {
 	}
 }
 
-// TestClickIsNotUndone lets the page save its view right after a click, as it does if a search ends at that moment.
+// TestClickIsNotUndone lets the page save its view right after a click, as it does if a search ends
+// at that moment.
 func TestClickIsNotUndone(t *testing.T) {
 	b := browser(t)
 	b.open(serve(t, "fixes")+"#spec=flawed&property=Bounded", 1400)
@@ -505,7 +514,8 @@ func TestClickIsNotUndone(t *testing.T) {
 	}
 }
 
-// TestPageExplains checks the cell of an assertion that a fix repairs, and the explanations of a hang.
+// TestPageExplains checks the cell of an assertion that a fix repairs, and the explanations of a
+// hang.
 func TestPageExplains(t *testing.T) {
 	b := browser(t)
 	url := serve(t, "fixes")
@@ -541,7 +551,8 @@ func TestStop(t *testing.T) {
 	b.until(stop + `document.querySelector("#again")`)
 }
 
-// serve runs mc explore with some arguments until the test ends, and returns the URL that it prints. The set is a key of specSets.
+// serve runs mc explore with some arguments until the test ends, and returns the URL that it
+// prints. The set is a key of specSets.
 func serve(t *testing.T, set string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "mc", append([]string{"explore"}, args...)...) // see TestMain

@@ -10,10 +10,12 @@ import (
 	"testing"
 )
 
-// TestCases checks the programs in testdata/cases, which have no drawing code. Each format must show the bug.
+// TestCases checks the programs in testdata/cases, which have no drawing code. Each format must
+// show the bug.
 func TestCases(t *testing.T) {
 	t.Parallel()
-	// A pattern must match the format exactly count times, after markup and white space are reduced to single spaces.
+	// A pattern must match the format exactly count times, after markup and white space are reduced
+	// to single spaces.
 	type want struct {
 		formats, pattern string
 		count            int

@@ -160,7 +160,8 @@ func (h workFolder) files(t *testing.T) map[string]string {
 	return all
 }
 
-// compareFiles checks that a command has changed no file and created those in left. It removes new files.
+// compareFiles checks that a command has changed no file and created those in left. It removes new
+// files.
 func compareFiles(t *testing.T, dir string, before, after map[string]string, left []string) {
 	for name, was := range before {
 		if after[name] != was {

@@ -41,8 +41,9 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// simulated reports whether mc runs with the clock of testing/synctest. Then time passes only while a spec sleeps, so a
-// slow machine reaches no timeout and changes no output. Such a process cannot handle signals.
+// simulated reports whether mc runs with the clock of testing/synctest. Then time passes only while
+// a spec sleeps, so a slow machine reaches no timeout and changes no output. Such a process cannot
+// handle signals.
 var simulated = os.Getenv("CLOCK") == "simulated"
 
 // passTime advances the simulated clock, which stands still during a computation.

@@ -69,7 +69,8 @@ func networking(t *testing.T, program string) []string {
 var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
 // TestRename renames a copy of the module with the command in CONTRIBUTING.md, and vendors it. Then
-// it compiles everything and runs the tests that depend on the path of the module or read its files.
+// it compiles everything and runs the tests that depend on the path of the module or read its
+// files.
 func TestRename(t *testing.T) {
 	if testenv.Short() {
 		t.Skip("compiles all packages again")
@@ -142,7 +143,8 @@ func TestPinned(t *testing.T) {
 	}
 }
 
-// TestGitIsUntouched checks that a checkpoint changes nothing in .git, also if the program was built in a clean repository.
+// TestGitIsUntouched checks that a checkpoint changes nothing in .git, also if the program was
+// built in a clean repository.
 func TestGitIsUntouched(t *testing.T) {
 	testenv.Need(t, "git", "--version")
 	t.Parallel()

@@ -57,7 +57,8 @@ func TestPages(t *testing.T) {
 // added. Then it processes the other blocks from top to bottom:
 //   - a test is written to its file, so that go test runs only those above it;
 //   - an excerpt, whose first line names a file of a spec, must occur in it;
-//   - a diff changes one of these files or, if it names a file of the repository, what "go run ./cmd/mc" runs;
+//   - a diff changes one of these files or, if it names a file of the repository, what "go run
+//     ./cmd/mc" runs;
 //   - a console block contains commands and their output; the commands of a CI job must succeed;
 //   - in tables whose last column is named mc, the code in that column must occur in the Go code.
 type page struct {
@@ -82,7 +83,8 @@ var (
 	seconds   = regexp.MustCompile(`(?m)^(ok .*\t)(\(cached\)|[0-9.]+s)$`)
 )
 
-// lockProgram is where the program of a page is built. go run uses such a folder, so it prints the same commands.
+// lockProgram is where the program of a page is built. go run uses such a folder, so it prints the
+// same commands.
 const lockProgram = "../go-build1/b001/exe/lock"
 
 // imports maps package names to import paths, for Go code without a package clause.
@@ -196,8 +198,9 @@ func (p *page) sources() map[string]string {
 
 var patchHeader = regexp.MustCompile(`^--- a/(\S+)\n`)
 
-// patch applies a unified diff to a copy of a file of the repository, and builds mc with that copy. It skips the rest of
-// the page if the diff no longer fits, since an edit of a spec that changes no verdict must fail no test.
+// patch applies a unified diff to a copy of a file of the repository, and builds mc with that copy.
+// It skips the rest of the page if the diff no longer fits, since an edit of a spec that changes no
+// verdict must fail no test.
 func (p *page) patch(file, diff string) {
 	dir := p.TempDir()
 	original, edited := filepath.Join(repository, file), filepath.Join(dir, file)
@@ -314,8 +317,8 @@ func (p *page) console(text string) string {
 }
 
 var (
-	// editedSpec matches the output for the four bugs. An edit of their specs may change counts, steps and line numbers
-	// without failing a test.
+	// editedSpec matches the output for the four bugs. An edit of their specs may change counts,
+	// steps and line numbers without failing a test.
 	editedSpec  = regexp.MustCompile(`(?m)^[✓◐✗] [a-z-]+ +[A-Z]+-\d+ `)
 	verdictLine = regexp.MustCompile(`(?m)^[✓◐✗?] [^:\n]*`)
 )
@@ -365,8 +368,8 @@ func matches(text, pattern string) bool {
 	return true
 }
 
-// elideLike returns text with a line "..." wherever an older version of it has one. Each piece that it keeps begins and
-// ends with the lines that are most similar to those of the old piece.
+// elideLike returns text with a line "..." wherever an older version of it has one. Each piece that
+// it keeps begins and ends with the lines that are most similar to those of the old piece.
 func elideLike(text, old string) string {
 	lines := slices.Collect(strings.Lines(text))
 	pieces := regexp.MustCompile(`(?m)^\.\.\.\n`).Split(old, -1)
@@ -387,8 +390,8 @@ func elideLike(text, old string) string {
 	return strings.Join(pieces, "...\n")
 }
 
-// mostSimilar returns the index of the line with the smallest edit distance to old, or 0 if there are no lines. Of
-// equally similar lines, it chooses the one nearest to the index near.
+// mostSimilar returns the index of the line with the smallest edit distance to old, or 0 if there
+// are no lines. Of equally similar lines, it chooses the one nearest to the index near.
 func mostSimilar(lines []string, old string, near int) (best int) {
 	distance := func(i int) int {
 		return levenshtein.ComputeDistance(strings.TrimSpace(lines[i]), strings.TrimSpace(old))

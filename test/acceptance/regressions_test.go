@@ -65,7 +65,8 @@ func TestRegressions(t *testing.T) {
 
 var upstreamID = regexp.MustCompile(`^(HDDS|RATIS)-\d+`)
 
-// checkName checks that an archive runs the required check, and expects the answer that its name promises.
+// checkName checks that an archive runs the required check, and expects the answer that its name
+// promises.
 func checkName(t *testing.T, specName, name string, archive *txtar.Archive) {
 	required := "go test " + specPackage(specName) + " -run " + requiredTest
 	var accepted, refused, fixRefused bool
@@ -97,7 +98,8 @@ func checkName(t *testing.T, specName, name string, archive *txtar.Archive) {
 
 func isEdit(section txtar.File) bool { return strings.HasSuffix(section.Name, ".go") }
 
-// applyEdits returns the sections of an archive, in which each edit is replaced by the whole edited file.
+// applyEdits returns the sections of an archive, in which each edit is replaced by the whole edited
+// file.
 func applyEdits(t *testing.T, archive *txtar.Archive) []txtar.File {
 	sections := slices.Clone(archive.Files)
 	sources := map[string]string{}

@@ -22,8 +22,8 @@ func (s *search) currentProgress() engine.Progress {
 	return p
 }
 
-// beginPhase names a phase in progress reports until end is called. If workers are in different phases, the reports name
-// the phase that began first.
+// beginPhase names a phase in progress reports until end is called. If workers are in different
+// phases, the reports name the phase that began first.
 func (s *search) beginPhase(name string) (end func()) {
 	s.phasesMutex.Lock()
 	defer s.phasesMutex.Unlock()

@@ -8,8 +8,8 @@ import (
 	"mc/model"
 )
 
-// TestNoEdgesAfterStop stops a search while it expands its first state. After a stop, a successor may lack its
-// reference, so the graph must get no edge of that batch.
+// TestNoEdgesAfterStop stops a search while it expands its first state. After a stop, a successor
+// may lack its reference, so the graph must get no edge of that batch.
 func TestNoEdgesAfterStop(t *testing.T) {
 	for stops, want := range map[bool]uint64{false: 2, true: 0} {
 		var s *search

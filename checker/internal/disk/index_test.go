@@ -10,8 +10,8 @@ import (
 	"mc/internal/test/testenv"
 )
 
-// TestIndex adds runs and compares lookups with a map. Some fingerprints are so close or so frequent that their
-// entries overflow many pages, also beyond the last one.
+// TestIndex adds runs and compares lookups with a map. Some fingerprints are so close or so
+// frequent that their entries overflow many pages, also beyond the last one.
 func TestIndex(t *testing.T) {
 	for seed := range testenv.Size[uint64](12, 40) {
 		r := rand.New(rand.NewPCG(seed, 0))

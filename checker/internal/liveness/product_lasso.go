@@ -17,8 +17,8 @@ func (x *product) lasso(l *lassoSearch) *machine.Behaviour {
 	return l.behaviour(x.states(l.best.prefix, satisfied))
 }
 
-// prefixes yields a prefix for each arrival. A loop may follow only if the obligations in x.needed then complete a
-// violation.
+// prefixes yields a prefix for each arrival. A loop may follow only if the obligations in x.needed
+// then complete a violation.
 func (x *product) prefixes(ctx context.Context) iter.Seq[prefix] {
 	return func(yield func(prefix) bool) {
 		for i, a := range x.arrivals.items {
@@ -37,8 +37,8 @@ func (x *product) stepsTo(position int) int {
 	return next - 1
 }
 
-// states works backwards, and picks one of the arrival's paths for which satisfied completes a violation. Such a path
-// must exist.
+// states works backwards, and picks one of the arrival's paths for which satisfied completes a
+// violation. Such a path must exist.
 func (x *product) states(p prefix, satisfied temporal.Obligations) []stateID {
 	states, node := make([]stateID, p.steps+1), p.end
 	states[p.steps] = x.state(node)
@@ -66,10 +66,12 @@ func (g *Graph) hasEdge(from, to stateID) bool {
 	return false
 }
 
-// shortenPrefix tries to shorten l.best, which can halve its length, and returns the obligations that its loop satisfies.
+// shortenPrefix tries to shorten l.best, which can halve its length, and returns the obligations
+// that its loop satisfies.
 //
-// The prefix was chosen for the obligations in x.needed, which apply to a whole component. The loop of l.best, or
-// stuttering in some node, may satisfy more obligations. Then a shorter prefix may be enough for a violation.
+// The prefix was chosen for the obligations in x.needed, which apply to a whole component. The loop
+// of l.best, or stuttering in some node, may satisfy more obligations. Then a shorter prefix may be
+// enough for a violation.
 func (x *product) shortenPrefix(l *lassoSearch) temporal.Obligations {
 	best := l.best
 	loop, enough := best.loop, x.needed[best.prefix.end]
@@ -95,14 +97,16 @@ func (x *product) shortenPrefix(l *lassoSearch) temporal.Obligations {
 	return enough
 }
 
-// stutteringAfter returns the loop that stutters forever in the node of an arrival. It is valid until the next call.
+// stutteringAfter returns the loop that stutters forever in the node of an arrival. It is valid
+// until the next call.
 func (x *product) stutteringAfter(a arrival) temporal.Loop {
 	x.loop = append(x.loop[:0], x.nodeValues(a.node))
 	return x.automaton.Loop(a.automatonState, x.loop)
 }
 
-// badPrefix returns a shortest finite behaviour after which the property is violated whatever follows. It needs no
-// loop, since every finite behaviour has a fair continuation. x.hasBadPrefix must be set.
+// badPrefix returns a shortest finite behaviour after which the property is violated whatever
+// follows. It needs no loop, since every finite behaviour has a fair continuation. x.hasBadPrefix
+// must be set.
 func (x *product) badPrefix() *machine.Behaviour {
 	last := len(x.arrivals.items) - 1
 	return x.g.finiteBehaviour(x.states(prefix{steps: x.stepsTo(last), end: x.arrivals.items[last].node}, 0))

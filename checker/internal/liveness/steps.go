@@ -7,8 +7,9 @@ import (
 	"mc/internal/core/machine"
 )
 
-// checkSteps checks a formula with a step predicate. Testing all steps is slow, so it first looks for a violation that
-// may use any step. The steps also matter if one of them may satisfy the property on the way out of the constraint.
+// checkSteps checks a formula with a step predicate. Testing all steps is slow, so it first looks
+// for a violation that may use any step. The steps also matter if one of them may satisfy the
+// property on the way out of the constraint.
 func (c *check) checkSteps() error {
 	mayLeave := c.g.Exhausted && c.g.Partial && c.continuesOutside()
 	if !mayLeave && !c.isViolated(c.declared) {
@@ -20,9 +21,10 @@ func (c *check) checkSteps() error {
 	return c.checkFormula()
 }
 
-// dropSatisfyingSteps removes from c.nodeEdges the steps that satisfy the property's step predicate (Step in
-// [machine.Property]). A counterexample's loop may use only the remaining edges. Its prefix may still use any edge,
-// because such a violation can begin in any state. If ctx ends, some edges are missing. The monitor must be simple.
+// dropSatisfyingSteps removes from c.nodeEdges the steps that satisfy the property's step predicate
+// (Step in [machine.Property]). A counterexample's loop may use only the remaining edges. Its
+// prefix may still use any edge, because such a violation can begin in any state. If ctx ends, some
+// edges are missing. The monitor must be simple.
 func (c *check) dropSatisfyingSteps() error {
 	g := c.g
 	c.nodeEdges = g.derive()

@@ -6,7 +6,8 @@ import (
 	"mc/internal/core/memory"
 )
 
-// bfsTree is the queue of a breadth-first search. It keeps all entries, so that it can return the path to each.
+// bfsTree is the queue of a breadth-first search. It keeps all entries, so that it can return the
+// path to each.
 type bfsTree[V ~uint32] struct {
 	list[bfsEntry[V]]
 	added memory.Bits

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestCodec packs random states with one codec, and unpacks them with another one for the same mask.
+// TestCodec packs random states with one codec, and unpacks them with another one for the same
+// mask.
 func TestCodec(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 0))

@@ -2,7 +2,8 @@ package machine
 
 import "mc/internal/core/opaque"
 
-// Holder hides a machine in a public type, which embeds it: model.Machine, result.Search or result.Trace.
+// Holder hides a machine in a public type, which embeds it: model.Machine, result.Search or
+// result.Trace.
 type Holder = opaque.Value[*Machine]
 
 // Of returns the machine in x. It returns nil if x has none, as after x was read from JSON.

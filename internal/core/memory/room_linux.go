@@ -17,7 +17,8 @@ func addressRoom() int64 {
 		return unlimited
 	}
 	var allPages, dataPages, other int64
-	// The first field of statm is the size of all mappings in pages, and the sixth is the size of data plus stack.
+	// The first field of statm is the size of all mappings in pages, and the sixth is the size of
+	// data plus stack.
 	text, _ := os.ReadFile("/proc/self/statm") // without it, nothing counts as used
 	_, _ = fmt.Sscan(string(text), &allPages, &other, &other, &other, &other, &dataPages)
 	room := func(limit uint64, pages int64) int64 {

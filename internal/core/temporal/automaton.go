@@ -2,15 +2,17 @@ package temporal
 
 import "reflect"
 
-// Automaton is a deterministic automaton that tracks the violations of a formula, separately for each case. It creates
-// its states lazily, and is not safe for concurrent use.
+// Automaton is a deterministic automaton that tracks the violations of a formula, separately for
+// each case. It creates its states lazily, and is not safe for concurrent use.
 //
-// A state of the automaton is what the rest of the behaviour must still satisfy to violate the formula: obligations
-// combined with "and" and "or". Whether a loop is accepted depends only on that state and on the set of values in the
-// loop (see [Loop]). So []<>g and <>[]g add no states. Formulas have no next operator, so reading the same values twice
-// in a row is the same as reading them once.
+// A state of the automaton is what the rest of the behaviour must still satisfy to violate the
+// formula: obligations combined with "and" and "or". Whether a loop is accepted depends only on
+// that state and on the set of values in the loop (see [Loop]). So []<>g and <>[]g add no states.
+// Formulas have no next operator, so reading the same values twice in a row is the same as reading
+// them once.
 //
-// The construction follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of LTL", 2012.
+// The construction follows Křetínský and Esparza, "Deterministic Automata for the (F,G)-fragment of
+// LTL", 2012.
 type Automaton struct {
 	m       *Monitor
 	states  []decision
@@ -30,8 +32,9 @@ const (
 	BadPrefix
 )
 
-// decision represents an automaton state as a node of a reduced ordered binary decision diagram (Bryant, 1986), so that
-// equivalent combinations of obligations are the same state. The node stands for the formula
+// decision represents an automaton state as a node of a reduced ordered binary decision diagram
+// (Bryant, 1986), so that equivalent combinations of obligations are the same state. The node
+// stands for the formula
 //
 //	without \/ (obligation /\ with)
 //
@@ -45,13 +48,14 @@ type decision struct {
 
 // rank returns the position of an obligation in the variable order of the decision diagram.
 //
-// A diagram is small if related obligations are close together, such as an assumption and a goal about the same
-// process. Specs build such formulas in loops over the processes, which put both obligations at about the same depth.
-// So obligations are ordered by depth. The process that a loop adds last comes at the top of the diagram, where adding
-// it is cheapest.
+// A diagram is small if related obligations are close together, such as an assumption and a goal
+// about the same process. Specs build such formulas in loops over the processes, which put both
+// obligations at about the same depth. So obligations are ordered by depth. The process that a loop
+// adds last comes at the top of the diagram, where adding it is cheapest.
 func (t *term) rank() int64 { return int64(t.id) - int64(t.depth)<<32 }
 
-// cached is an entry in the operation cache. It holds a result of combine or, if op is now, a result of Next.
+// cached is an entry in the operation cache. It holds a result of combine or, if op is now, a
+// result of Next.
 type cached struct {
 	op     operator
 	s      State
@@ -62,7 +66,8 @@ type cached struct {
 // The cache is direct-mapped, and grows with its use. It halves the time for large formulas.
 const leastCache, mostCache = 1 << 4, 1 << 18
 
-// NewAutomaton returns an automaton for the violations of m, which reads behaviours from their initial state.
+// NewAutomaton returns an automaton for the violations of m, which reads behaviours from their
+// initial state.
 func (m *Monitor) NewAutomaton() *Automaton {
 	return &Automaton{
 		m: m, states: []decision{GoodPrefix: {}, BadPrefix: {}}, stateOf: map[decision]State{},
@@ -76,7 +81,8 @@ func (a *Automaton) Bytes() int64 {
 	return int64(len(a.states))*copies*int64(reflect.TypeFor[decision]().Size()) + int64(len(a.cache))*int64(reflect.TypeFor[cached]().Size())
 }
 
-// Begin returns, for each case, the automaton state after reading an initial state with the values v.
+// Begin returns, for each case, the automaton state after reading an initial state with the values
+// v.
 func (a *Automaton) Begin(v Values) (all []State) {
 	for _, c := range a.m.cases {
 		all = append(all, a.after(c, v))
@@ -98,12 +104,12 @@ func (a *Automaton) Next(s State, v Values) State {
 	return a.remember(key, a.combine(or, a.Next(d.without, v), with))
 }
 
-// Or returns the disjunction of s and t: a behaviour completes a violation from the result if it does so from s or from
-// t. Both must be states of the same case.
+// Or returns the disjunction of s and t: a behaviour completes a violation from the result if it
+// does so from s or from t. Both must be states of the same case.
 func (a *Automaton) Or(s, t State) State { return a.combine(or, s, t) }
 
-// Suffice reports whether the formula is violated if the automaton is in state s and the rest of the behaviour
-// satisfies the given obligations.
+// Suffice reports whether the formula is violated if the automaton is in state s and the rest of
+// the behaviour satisfies the given obligations.
 func (a *Automaton) Suffice(s State, satisfied Obligations) bool {
 	for s != GoodPrefix && s != BadPrefix {
 		d := &a.states[s]
@@ -115,9 +121,9 @@ func (a *Automaton) Suffice(s State, satisfied Obligations) bool {
 	return s == BadPrefix
 }
 
-// Before evaluates obligations backwards by one step. Given the values v of a state, and the obligations later that
-// hold from its successor on, it returns the obligations that hold from the state itself on. s only selects the case,
-// and must be neither GoodPrefix nor BadPrefix.
+// Before evaluates obligations backwards by one step. Given the values v of a state, and the
+// obligations later that hold from its successor on, it returns the obligations that hold from the
+// state itself on. s only selects the case, and must be neither GoodPrefix nor BadPrefix.
 func (a *Automaton) Before(s State, v Values, later Obligations) (satisfied Obligations) {
 	for _, d := range a.obligationsOfCase(s) {
 		if a.Suffice(a.after(d, v), later) {
@@ -127,8 +133,8 @@ func (a *Automaton) Before(s State, v Values, later Obligations) (satisfied Obli
 	return satisfied
 }
 
-// obligationsOfCase returns all obligations of the case that s belongs to, indexed by number. It returns nil for
-// GoodPrefix and BadPrefix.
+// obligationsOfCase returns all obligations of the case that s belongs to, indexed by number. It
+// returns nil for GoodPrefix and BadPrefix.
 func (a *Automaton) obligationsOfCase(s State) []*term {
 	if d := a.states[s].obligation; d != nil {
 		return *d.siblings
@@ -136,7 +142,8 @@ func (a *Automaton) obligationsOfCase(s State) []*term {
 	return nil
 }
 
-// after returns what the rest of a behaviour must satisfy for t to hold, if its first state has the values v.
+// after returns what the rest of a behaviour must satisfy for t to hold, if its first state has the
+// values v.
 func (a *Automaton) after(t *term, v Values) State {
 	switch {
 	case t.obligations == 0 && t.holds(v, 0):

@@ -6,13 +6,13 @@ import (
 	"slices"
 )
 
-// Loop is the part of a behaviour that repeats forever, represented by the set of values in it. Inside a loop, an
-// obligation holds either from every state or from none. []g and <>[]g hold if g is true in all states of the loop. <>g
-// and []<>g hold if g is true in at least one.
+// Loop is the part of a behaviour that repeats forever, represented by the set of values in it.
+// Inside a loop, an obligation holds either from every state or from none. []g and <>[]g hold if g
+// is true in all states of the loop. <>g and []<>g hold if g is true in at least one.
 //
-// A loop that is not accepted may therefore contain a smaller loop that is accepted, because the smaller loop avoids
-// the states that falsify some []g. [Loop.Narrow] looks for such a sub-loop, as in Baier and others, "Generic Emptiness
-// Check for Fun and Profit", 2019.
+// A loop that is not accepted may therefore contain a smaller loop that is accepted, because the
+// smaller loop avoids the states that falsify some []g. [Loop.Narrow] looks for such a sub-loop, as
+// in Baier and others, "Generic Emptiness Check for Fun and Profit", 2019.
 type Loop struct {
 	a           *Automaton
 	state       State
@@ -20,9 +20,9 @@ type Loop struct {
 	obligations []*term // all obligations of the case, by number
 }
 
-// Loop returns the loop with the given values. It does not copy the slice. s is the automaton state on entering the
-// loop. If the loop can be entered at several places, s may be the [Automaton.Or] of the automaton states at these
-// places.
+// Loop returns the loop with the given values. It does not copy the slice. s is the automaton state
+// on entering the loop. If the loop can be entered at several places, s may be the [Automaton.Or]
+// of the automaton states at these places.
 func (a *Automaton) Loop(s State, values []Values) Loop {
 	return Loop{a: a, state: s, values: values, obligations: a.obligationsOfCase(s)}
 }
@@ -37,10 +37,12 @@ func (l *Loop) each(set Obligations) iter.Seq[*term] {
 
 func (l *Loop) suffice(satisfied Obligations) bool { return l.a.Suffice(l.state, satisfied) }
 
-// prune removes from set the obligations that the loop does not satisfy, and returns the rest. It tests only the
-// obligations in doubtful. If one obligation contains another, the inner one counts as true until it is removed.
+// prune removes from set the obligations that the loop does not satisfy, and returns the rest. It
+// tests only the obligations in doubtful. If one obligation contains another, the inner one counts
+// as true until it is removed.
 //
-// If inPart is true, prune removes only obligations that no shorter loop through these states could satisfy either.
+// If inPart is true, prune removes only obligations that no shorter loop through these states could
+// satisfy either.
 func (l *Loop) prune(set, doubtful Obligations, inPart bool) Obligations {
 	for d := range l.each(set & doubtful) {
 		forAll := d.op == always && !inPart
@@ -61,9 +63,9 @@ func (l *Loop) Satisfied() Obligations {
 // Accepted reports whether the loop violates the formula.
 func (l *Loop) Accepted() bool { return l.suffice(l.Satisfied()) }
 
-// Needed returns a subset of the obligations that an accepted loop satisfies, which is still enough for a violation. It
-// omits as many promises as it can, so that a counterexample has fewer states to visit. Any sub-loop that keeps the
-// remaining promises satisfies the whole subset.
+// Needed returns a subset of the obligations that an accepted loop satisfies, which is still enough
+// for a violation. It omits as many promises as it can, so that a counterexample has fewer states
+// to visit. Any sub-loop that keeps the remaining promises satisfies the whole subset.
 func (l *Loop) Needed() Obligations {
 	needed := l.Satisfied()
 	for d := range l.each(needed) {
@@ -74,8 +76,8 @@ func (l *Loop) Needed() Obligations {
 	return needed
 }
 
-// Broken returns the promises in needed that a state with the values v does not keep. needed must be the result of
-// [Loop.Needed] for a loop that contains the state. s only selects the case.
+// Broken returns the promises in needed that a state with the values v does not keep. needed must
+// be the result of [Loop.Needed] for a loop that contains the state. s only selects the case.
 func (a *Automaton) Broken(s State, needed Obligations, v Values) (broken Obligations) {
 	for _, d := range a.obligationsOfCase(s) {
 		if needed&d.bit != 0 && !d.parts[0].holds(v, needed) {
@@ -85,15 +87,17 @@ func (a *Automaton) Broken(s State, needed Obligations, v Values) (broken Obliga
 	return broken
 }
 
-// Guess restricts a search to the loops that satisfy all obligations in Satisfied and none in Unsatisfied.
+// Guess restricts a search to the loops that satisfy all obligations in Satisfied and none in
+// Unsatisfied.
 type Guess struct{ Satisfied, Unsatisfied Obligations }
 
-// Narrow helps to find an accepted sub-loop of l, which must not be accepted itself. It considers only sub-loops that
-// agree with the guess g.
+// Narrow helps to find an accepted sub-loop of l, which must not be accepted itself. It considers
+// only sub-loops that agree with the guess g.
 //
-// If some values of l cannot occur in such a sub-loop, Narrow returns a function keep that is false for these values.
-// The caller removes their states and searches the rest. Otherwise Narrow returns nil and one obligation, open. The
-// caller must then search twice: with the guess that open is satisfied, and with the guess that it is not.
+// If some values of l cannot occur in such a sub-loop, Narrow returns a function keep that is false
+// for these values. The caller removes their states and searches the rest. Otherwise Narrow returns
+// nil and one obligation, open. The caller must then search twice: with the guess that open is
+// satisfied, and with the guess that it is not.
 func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Obligations) {
 	all := l.a.states[l.state].obligations
 	possible := l.prune(all&^g.Unsatisfied, all, true)
@@ -110,8 +114,9 @@ func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Obligations) {
 	if slices.ContainsFunc(l.values, func(v Values) bool { return !keep(v) }) {
 		return keep, 0
 	}
-	// Some obligation []g is possible, but neither satisfied nor guessed, or else the loop would be accepted. Prefer one that
-	// matters even if the others are not satisfied, since each needless guess doubles the work.
+	// Some obligation []g is possible, but neither satisfied nor guessed, or else the loop would be
+	// accepted. Prefer one that matters even if the others are not satisfied, since each needless
+	// guess doubles the work.
 	for d := range l.each(possible &^ l.Satisfied() &^ g.Satisfied) {
 		if d.op != always {
 			continue

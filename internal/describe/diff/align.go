@@ -6,9 +6,9 @@ type Element[T any] struct {
 	Removed, Added bool
 }
 
-// Align merges the lists before and after into one list. Omitting its Added elements gives before, and omitting its
-// Removed elements gives after. It keeps a longest common subsequence. Of equal elements, the first leaves and the
-// last is new, as in a queue.
+// Align merges the lists before and after into one list. Omitting its Added elements gives before,
+// and omitting its Removed elements gives after. It keeps a longest common subsequence. Of equal
+// elements, the first leaves and the last is new, as in a queue.
 func Align[T comparable](before, after []T) (merged []Element[T]) {
 	common := make([][]int, len(before)+1) // common[i][j] is the length of that sequence for before[i:] and after[j:]
 	for i := len(before); i >= 0; i-- {

@@ -26,7 +26,8 @@ func TestAlign(t *testing.T) {
 	}
 }
 
-// TestAlignKeepsBothLists also checks that sorted lists lose and gain no equal elements, as sets and bags need.
+// TestAlignKeepsBothLists also checks that sorted lists lose and gain no equal elements, as sets
+// and bags need.
 func TestAlignKeepsBothLists(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 5000 {

@@ -9,8 +9,9 @@ import (
 	"unicode/utf16"
 )
 
-// JSON returns v as compact JSON. Nil slices and maps are written as empty ones, since readers can loop over an empty
-// list, but not over null. It panics if package encoding/json does not support v.
+// JSON returns v as compact JSON. Nil slices and maps are written as empty ones, since readers can
+// loop over an empty list, but not over null. It panics if package encoding/json does not support
+// v.
 func JSON(v any) []byte {
 	text, err := json.Marshal(withoutNilLists(reflect.ValueOf(v)).Interface())
 	if err != nil {
@@ -19,8 +20,8 @@ func JSON(v any) []byte {
 	return text
 }
 
-// withoutNilLists returns a deep copy of v with empty slices and maps instead of nil ones. It does not
-// descend into maps, or fields that JSON omits.
+// withoutNilLists returns a deep copy of v with empty slices and maps instead of nil ones. It does
+// not descend into maps, or fields that JSON omits.
 func withoutNilLists(v reflect.Value) reflect.Value {
 	copied := reflect.New(v.Type()).Elem()
 	copied.Set(v)
@@ -52,7 +53,8 @@ func withoutNilLists(v reflect.Value) reflect.Value {
 	return copied
 }
 
-// PrintableJSON is like [JSON], but indented and safe to print: unprintable characters become \u sequences.
+// PrintableJSON is like [JSON], but indented and safe to print: unprintable characters become \u
+// sequences.
 func PrintableJSON(v any) string {
 	var indented, b bytes.Buffer
 	_ = json.Indent(&indented, JSON(v), "", "  ") // the text is valid

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Kilobytes returns the named memory size of this process, such as VmRSS, from /proc/self/status. It skips the test if
-// that file cannot be read.
+// Kilobytes returns the named memory size of this process, such as VmRSS, from /proc/self/status.
+// It skips the test if that file cannot be read.
 func Kilobytes(t *testing.T, name string) (n int64) {
 	t.Helper()
 	status, err := os.ReadFile("/proc/self/status")

@@ -1,4 +1,5 @@
-// Package testenv tells tests how much time and which tools they have, and isolates them from their environment.
+// Package testenv tells tests how much time and which tools they have, and isolates them from their
+// environment.
 package testenv
 
 import (
@@ -8,8 +9,8 @@ import (
 	"testing"
 )
 
-// Isolate removes the environment variables that change what mc or a Temporal client does. A TestMain calls it if its
-// tests run either of them.
+// Isolate removes the environment variables that change what mc or a Temporal client does. A
+// TestMain calls it if its tests run either of them.
 func Isolate() {
 	setting := regexp.MustCompile(`^(GITHUB_\w*|TEMPORAL_\w*|NO_COLOR|TERM)=`)
 	for _, variable := range os.Environ() {
@@ -19,8 +20,8 @@ func Isolate() {
 	}
 }
 
-// Need runs a command that succeeds if a tool is installed, such as "dot -V". If the command fails, Need skips the test.
-// If MC_NEED_TOOLS is set, as in .ci/run, it fails the test instead.
+// Need runs a command that succeeds if a tool is installed, such as "dot -V". If the command fails,
+// Need skips the test. If MC_NEED_TOOLS is set, as in .ci/run, it fails the test instead.
 func Need(t *testing.T, tool string, args ...string) {
 	t.Helper()
 	if err := exec.Command(tool, args...).Run(); err != nil {
@@ -44,7 +45,8 @@ func Size[T any](short, long T) T {
 	return long
 }
 
-// Sample returns every n-th case, beginning with the first, if [Short] is true, and otherwise all cases.
+// Sample returns every n-th case, beginning with the first, if [Short] is true, and otherwise all
+// cases.
 func Sample[T any](n int, cases []T) (sample []T) {
 	for i := 0; i < len(cases); i += Size(n, 1) {
 		sample = append(sample, cases[i])
