@@ -62,7 +62,8 @@ func mailDefinitions(r *rand.Rand) (bags, counts *model.Definition) {
 	for i, u := range rules {
 		bag.Actions = append(bag.Actions, model.Act(fmt.Sprint("A", i),
 			func(s *mail) bool {
-				return u.guard[s.At] && (s.Net.Len() < room || u.adds < 0) && (u.takes < 0 || s.Net.Has(letters[u.takes]))
+				return u.guard[s.At] && (s.Net.Len() < room || u.adds < 0) &&
+					(u.takes < 0 || s.Net.Has(letters[u.takes]))
 			},
 			func(s *mail) {
 				s.At = uint8(u.moves)
@@ -110,7 +111,8 @@ func TestBags(t *testing.T) {
 		bags, counts := mailDefinitions(rand.New(rand.NewPCG(seed, 5)))
 		m := machineOf(t, bags, model.Selection{})
 		agree(t, fmt.Sprint("seed ", seed), m, 1, 2)
-		got, want := naiveCheck(m, allProperties(m)), naiveCheck(machineOf(t, counts, model.Selection{}), allProperties(m))
+		got, want := naiveCheck(m,
+			allProperties(m)), naiveCheck(machineOf(t, counts, model.Selection{}), allProperties(m))
 		if got.distinct != want.distinct || got.generated != want.generated || got.depth != want.depth {
 			t.Fatalf("seed %d: got %d distinct, %d generated, depth %d, want %d, %d, %d", seed,
 				got.distinct, got.generated, got.depth, want.distinct, want.generated, want.depth)

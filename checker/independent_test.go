@@ -68,7 +68,8 @@ func TestParallelSearchesAndDrives(t *testing.T) {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
 			m, _ := catalog.Machine(def, model.Selection{Set: map[string]any{"n": n}})
-			if r, _ := checker.Check(t.Context(), catalog.Public(m), checker.Options{}); r.Distinct != uint64(n) || !r.Passed() {
+			if r, _ := checker.Check(t.Context(), catalog.Public(m),
+				checker.Options{}); r.Distinct != uint64(n) || !r.Passed() {
 				t.Errorf("got %d states and %+v, want %d and a pass", r.Distinct, r.Results, n)
 			}
 			driveRing(t)

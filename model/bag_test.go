@@ -49,11 +49,15 @@ func BenchmarkBag(b *testing.B) {
 	from, to := model.Below[uint8]("from", 3), model.Below[uint8]("to", 3)
 	for _, def := range []*model.Definition{
 		model.Define("bag", "", func(*model.Config) *model.Spec[bagPost] {
-			return &model.Spec[bagPost]{Init: []bagPost{{}}, Terminal: func(*bagPost) bool { return true }, Actions: []model.Action[bagPost]{
+			return &model.Spec[bagPost]{Init: []bagPost{{}}, Terminal: func(*bagPost) bool {
+				return true
+			}, Actions: []model.Action[bagPost]{
 				model.Act2("Send", from, to,
 					func(s *bagPost, from, _ uint8) bool { return s.Sent[from] < 2 },
 					func(s *bagPost, from, to uint8) { s.Sent[from]++; s.Net.Include(letter{from, to, 0}) }),
-				model.ActOn("Forward", func(s *bagPost) *model.Bag[letter, [room]letter] { return &s.Net }, nil, func(s *bagPost, l letter) {
+				model.ActOn("Forward", func(s *bagPost) *model.Bag[letter, [room]letter] {
+					return &s.Net
+				}, nil, func(s *bagPost, l letter) {
 					s.Net.Remove(l)
 					if l.Hops < 4 {
 						s.Net.Include(letter{l.To, (l.To + 1) % 3, l.Hops + 1})
@@ -62,7 +66,9 @@ func BenchmarkBag(b *testing.B) {
 			}}
 		}),
 		model.Define("array", "", func(*model.Config) *model.Spec[arrayPost] {
-			return &model.Spec[arrayPost]{Init: []arrayPost{{}}, Terminal: func(*arrayPost) bool { return true }, Actions: []model.Action[arrayPost]{
+			return &model.Spec[arrayPost]{Init: []arrayPost{{}}, Terminal: func(*arrayPost) bool {
+				return true
+			}, Actions: []model.Action[arrayPost]{
 				model.Act2("Send", from, to,
 					func(s *arrayPost, from, _ uint8) bool { return s.Sent[from] < 2 },
 					func(s *arrayPost, from, to uint8) { s.Sent[from]++; s.include(letter{from, to, 0}) }),

@@ -26,7 +26,8 @@ func FuzzSelection(f *testing.F) {
 		f.Add(s[0], s[1], s[2], s[3])
 	}
 	f.Fuzz(func(t *testing.T, scenario, name, value, fixes string) {
-		m, err := def.Machine(Selection{Scenario: scenario, Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
+		m, err := def.Machine(Selection{Scenario: scenario,
+			Set: map[string]any{name: value}, Fix: strings.Fields(fixes)})
 		if err != nil {
 			var spec *SpecError
 			if errors.As(err, &spec) || !strings.HasPrefix(err.Error(), "e: ") {
@@ -40,7 +41,8 @@ func FuzzSelection(f *testing.F) {
 				set[s.Name] = s.Value
 			}
 		}
-		again, err := def.Machine(Selection{Scenario: machine.Of(m).Config.Scenario, Set: set, Fix: machine.Of(m).Config.Fixes()})
+		again, err := def.Machine(Selection{Scenario: machine.Of(m).Config.Scenario,
+			Set: set, Fix: machine.Of(m).Config.Fixes()})
 		if err != nil || !slices.Equal(machine.Of(again).Config.Settings, machine.Of(m).Config.Settings) {
 			t.Errorf("got %v, %v, want %v", again, err, machine.Of(m).Config.Settings)
 		}

@@ -18,7 +18,9 @@ func TestPersists(t *testing.T) {
 	assert := model.ActOn("Answer", net, nil, func(*requests, uint8) { model.Assert(false, "the ID is known") })
 	blink := model.Do("Blink", func(s *requests) { s.Timer ^= 1 }).Fair(model.Weak)
 	count := model.Do("Count", func(s *requests) { s.Timer++ }).Fair(model.Weak)
-	expire := model.Act("Expire", func(s *requests) bool { return s.Timer >= 50 }, func(s *requests) { s.Net.Clear() }).Fair(model.Weak)
+	expire := model.Act("Expire", func(s *requests) bool {
+		return s.Timer >= 50
+	}, func(s *requests) { s.Net.Clear() }).Fair(model.Weak)
 	drop := model.Act1("Drop", model.Values("all", false, true), nil, func(s *requests, all bool) {
 		if all {
 			s.Net.Clear()
@@ -45,12 +47,15 @@ func TestPersists(t *testing.T) {
 		spec model.Spec[requests]
 		want bool
 	}{
-		"an unfair action":             {model.Spec[requests]{Actions: actions{answer}}, true},
-		"a disabled action":            {model.Spec[requests]{Actions: actions{answer.Fair(model.Weak).When(false)}}, true},
-		"each element of a bag":        {model.Spec[requests]{Actions: actions{answer.Fair(model.Weak)}}, false},
-		"a fair group":                 {model.Spec[requests]{Actions: actions{answer}, Fairness: group("Answer")}, false},
-		"the fair argument":            {model.Spec[requests]{Actions: actions{drop}, Fairness: group("Drop(all=true)")}, false},
-		"another argument":             {model.Spec[requests]{Actions: actions{drop}, Fairness: group("Drop(all=false)")}, true},
+		"an unfair action":      {model.Spec[requests]{Actions: actions{answer}}, true},
+		"a disabled action":     {model.Spec[requests]{Actions: actions{answer.Fair(model.Weak).When(false)}}, true},
+		"each element of a bag": {model.Spec[requests]{Actions: actions{answer.Fair(model.Weak)}}, false},
+		"a fair group": {model.Spec[requests]{Actions: actions{answer}, Fairness: group("Answer")},
+			false},
+		"the fair argument": {model.Spec[requests]{Actions: actions{drop},
+			Fairness: group("Drop(all=true)")}, false},
+		"another argument": {model.Spec[requests]{Actions: actions{drop},
+			Fairness: group("Drop(all=false)")}, true},
 		"a failed assertion":           {model.Spec[requests]{Actions: actions{assert.Fair(model.Weak)}}, false},
 		"a loop":                       {model.Spec[requests]{Actions: actions{blink}}, true},
 		"a loop that must be left":     {model.Spec[requests]{Actions: actions{blink, answer.Fair(model.Weak)}}, false},
@@ -66,7 +71,9 @@ func TestPersists(t *testing.T) {
 		s.Net.Add(1)
 		s.Net.Add(2)
 		before := s
-		if got := model.Persists(&c.spec, &s, func(s *requests) bool { return !s.Net.Empty() }); got != c.want || s != before {
+		if got := model.Persists(&c.spec, &s, func(s *requests) bool {
+			return !s.Net.Empty()
+		}); got != c.want || s != before {
 			t.Errorf("%s: got %v and the state %v, want %v and an unchanged state", name, got, s, c.want)
 		}
 	}

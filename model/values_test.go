@@ -217,7 +217,8 @@ func FuzzBag(f *testing.F) {
 }
 
 func TestFunctions(t *testing.T) {
-	if got, want := Functions[[3]bool](2, false, true), [][3]bool{{}, {false, true}, {true}, {true, true}}; !slices.Equal(got, want) {
+	if got, want := Functions[[3]bool](2, false, true), [][3]bool{{},
+		{false, true}, {true}, {true, true}}; !slices.Equal(got, want) {
 		t.Errorf("got functions %v, want %v", got, want)
 	}
 	if got, want := Permutations[[4]uint8](Between[uint8]("", 1, 3).Values...), [][4]uint8{

@@ -23,11 +23,15 @@ var bufferEntry = model.Define("buffer", "", func(*model.Config) *model.Spec[buf
 		Init: []buffered{{}},
 		Actions: []model.Action[buffered]{
 			model.Act("Put", func(s *buffered) bool { return !s.Full }, func(s *buffered) { s.Full = true }),
-			model.Act("Flush", func(s *buffered) bool { return s.Full }, func(s *buffered) { s.Full = false }).Fair(model.Weak),
+			model.Act("Flush", func(s *buffered) bool {
+				return s.Full
+			}, func(s *buffered) { s.Full = false }).Fair(model.Weak),
 			model.Act("Count", func(s *buffered) bool { return s.N < 3 }, func(s *buffered) { s.N++ }),
 			model.Act("Clear", func(s *buffered) bool { return s.N > 0 }, func(s *buffered) { s.N = 0 }),
 		},
-		Story: story.Story[buffered]{Picture: func(p *story.Picture, s *buffered) { p.Row("numbers").Range(story.Solid, 1, int(s.N)) }},
+		Story: story.Story[buffered]{Picture: func(p *story.Picture, s *buffered) {
+			p.Row("numbers").Range(story.Solid, 1, int(s.N))
+		}},
 	}
 })
 
@@ -41,7 +45,10 @@ func bufferAdapter(most uint8) Adapter[*buffer, buffered] {
 	return Adapter[*buffer, buffered]{
 		New: func(testing.TB, buffered) *buffer { return &buffer{most: most} },
 		Do: Steps{
-			"Put":   func(b *buffer) { b.full.Store(true); time.AfterFunc(time.Second, func() { b.full.Store(false) }) },
+			"Put": func(b *buffer) {
+				b.full.Store(true)
+				time.AfterFunc(time.Second, func() { b.full.Store(false) })
+			},
 			"Count": func(b *buffer) { b.n = min(b.n+1, b.most) },
 		},
 		Internal: []string{"Flush"},
@@ -60,7 +67,8 @@ func TestSummary(t *testing.T) {
 			t.Errorf("got %s", got)
 		}
 		a.Do["Put"] = func(*buffer) {} // flushes at once
-		if got := driven(t, bufferEntry, a).text.String(); !strings.Contains(got, "; never: Count before Flush; skipped") {
+		if got := driven(t, bufferEntry, a).text.String(); !strings.Contains(got,
+			"; never: Count before Flush; skipped") {
 			t.Errorf("got %s", got)
 		}
 	})

@@ -63,7 +63,9 @@ func TestProblems(t *testing.T) {
 				model.Act1("Up", model.Below[uint8]("by", 2), func(s *state, _ uint8) bool {
 					return s.N < 200
 				}, func(s *state, by uint8) { s.N++; s.M += by }),
-				model.Act("Last", func(s *state) bool { return s.N == 200 && s.M == 0 }, func(*state) { panic("boom") }),
+				model.Act("Last", func(s *state) bool {
+					return s.N == 200 && s.M == 0
+				}, func(*state) { panic("boom") }),
 			}
 			s.Properties = nil
 		}, "Last: panic: boom"},
@@ -83,7 +85,9 @@ func TestProblems(t *testing.T) {
 			s.Actions = append(s.Actions, model.Do("Talk", func(s *state) { s.N = 1; story.Send(s, "c", "x") }))
 		}, `lane "c"`},
 		{"panic of a picture", func(s *model.Spec[state]) {
-			s.Story.Picture = func(p *story.Picture, s *state) { p.Row("n").Range(story.Solid, 1, int(s.N)/(2-int(s.N))) }
+			s.Story.Picture = func(p *story.Picture, s *state) {
+				p.Row("n").Range(story.Solid, 1, int(s.N)/(2-int(s.N)))
+			}
 		}, "Picture: panic: integer divide by zero at modeltest_test.go:"},
 		{"picture without a row", func(s *model.Spec[state]) {
 			s.Story.Picture = func(p *story.Picture, s *state) { p.Box(story.Solid, "n") }

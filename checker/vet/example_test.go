@@ -12,8 +12,10 @@ import (
 func ExampleSpec() {
 	definition := model.Define("counter", "never counts", func(*model.Config) *model.Spec[S] {
 		return &model.Spec[S]{
-			Init:            []S{{}},
-			Actions:         []model.Action[S]{model.Act("Count", func(s *S) bool { return s.N == 1 }, func(s *S) { s.N++ })},
+			Init: []S{{}},
+			Actions: []model.Action[S]{model.Act("Count", func(s *S) bool {
+				return s.N == 1
+			}, func(s *S) { s.N++ })},
 			Properties:      []model.Property[S]{model.Reachable("Zero", func(s *S) bool { return s.N == 0 })},
 			IgnoreDeadlocks: true,
 		}

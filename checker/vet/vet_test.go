@@ -60,12 +60,16 @@ func vetted(t *testing.T, spoil func(s spec)) (found []vet.Diagnostic) {
 				model.Act1("Come", clients,
 					func(s *S, c Client) bool { return !s.In.Has(c) && s.N < limit && (!fixed || s.In.Empty()) },
 					func(s *S, c Client) { s.In.Add(c); s.N++ }),
-				model.Act1("Go", clients, func(s *S, c Client) bool { return s.In.Has(c) }, func(s *S, c Client) { s.In.Remove(c) }),
+				model.Act1("Go", clients, func(s *S, c Client) bool {
+					return s.In.Has(c)
+				}, func(s *S, c Client) { s.In.Remove(c) }),
 			},
 			Properties: []model.Property[S]{
 				model.Always("Limited", func(s *S) bool { return s.N <= limit }),
 				model.Implies("OneByOne", func(s *S) bool { return s.In.Len() > 1 }, func(s *S) bool { return !fixed }),
-				model.LeadsTo("NoneStays", func(s *S) bool { return s.In.Len() > 0 }, func(s *S) bool { return s.In.Len() < 2 }),
+				model.LeadsTo("NoneStays", func(s *S) bool {
+					return s.In.Len() > 0
+				}, func(s *S) bool { return s.In.Len() < 2 }),
 				model.Reachable("Both", func(s *S) bool { return s.N == 2 }),
 			},
 			Symmetry: []model.Symmetry[S]{
@@ -144,30 +148,43 @@ var specErrors = []struct {
 		}))
 	}},
 	{"chance in a guard", "Rise: not deterministic", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act("Rise", func(s *S) bool { return up(s) && (!bad || rand.IntN(2) == 0) }, func(s *S) { s.N = 2 }))
+		_ = l.here() && s.act(model.Act("Rise", func(s *S) bool {
+			return up(s) && (!bad || rand.IntN(2) == 0)
+		}, func(s *S) { s.N = 2 }))
 	}},
 	{"chance in a property", "property Maybe: not deterministic", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Always("Maybe", func(*S) bool { return !bad || rand.IntN(2) == 0 }))
 	}},
-	{"renaming that does not commute", "members of a symmetric set are not interchangeable", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act1("Enter", clients, func(s *S, c Client) bool {
-			return s.N == 0 && (!bad || c > 0)
-		}, func(s *S, c Client) { s.In.Add(c); s.N = 3 }))
-	}},
-	{"property that names a member", "property First: depends on a certain member of a symmetric set", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.ask(model.Always("First", func(s *S) bool { return !bad || s.In.Len() != 1 || s.In.Has(0) }))
-	}},
-	{"action that is never enabled", "action Burst is never enabled in the default scenario", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.act(model.Act("Burst", func(s *S) bool { return s.N == 7 || !bad && s.N == 2 }, func(s *S) { s.N = 3 }))
-	}},
+	{"renaming that does not commute",
+		"members of a symmetric set are not interchangeable", func(s spec, bad bool, l *line) {
+			_ = l.here() && s.act(model.Act1("Enter", clients, func(s *S, c Client) bool {
+				return s.N == 0 && (!bad || c > 0)
+			}, func(s *S, c Client) { s.In.Add(c); s.N = 3 }))
+		}},
+	{"property that names a member", "property First: depends on a certain member of a symmetric set",
+		func(s spec, bad bool, l *line) {
+			_ = l.here() &&
+				s.ask(model.Always("First", func(s *S) bool { return !bad || s.In.Len() != 1 || s.In.Has(0) }))
+		}},
+	{"action that is never enabled", "action Burst is never enabled in the default scenario",
+		func(s spec, bad bool, l *line) {
+			_ = l.here() &&
+				s.act(model.Act("Burst", func(s *S) bool {
+					return s.N == 7 || !bad && s.N == 2
+				}, func(s *S) { s.N = 3 }))
+		}},
 	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
 	}},
 	{"implication that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.ask(model.Implies("Ten", func(s *S) bool { return s.N == 10 || !bad }, func(s *S) bool { return true }))
+		_ = l.here() && s.ask(model.Implies("Ten", func(s *S) bool {
+			return s.N == 10 || !bad
+		}, func(s *S) bool { return true }))
 	}},
 	{"leads-to that is vacuous", "property Ten holds vacuously", func(s spec, bad bool, l *line) {
-		_ = l.here() && s.ask(model.LeadsTo("Ten", func(s *S) bool { return s.N == 10 || !bad }, func(s *S) bool { return true }))
+		_ = l.here() && s.ask(model.LeadsTo("Ten", func(s *S) bool {
+			return s.N == 10 || !bad
+		}, func(s *S) bool { return true }))
 	}},
 	{"String that panics", "field N: a String method panics", func(s spec, bad bool, _ *line) {
 		s.act(model.Act("Rise", up, func(s *S) {

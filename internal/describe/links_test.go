@@ -40,11 +40,15 @@ func searchLinks(t *testing.T, receive model.Action[network], messages ...uint8)
 			Init: []network{{}},
 			Actions: []model.Action[network]{
 				model.Act1("Idle", nodes, nil, func(*network, node) {}),
-				model.Act2("Send", from, to, func(s *network, a, b node) bool { return a > b && int(s.Sent) < len(messages) },
+				model.Act2("Send", from, to, func(s *network, a, b node) bool {
+					return a > b && int(s.Sent) < len(messages)
+				},
 					func(s *network, a, b node) { s.Links[a][b].Push(messages[s.Sent]); s.Sent++ }).By(from),
 				receive,
 			},
-			Properties: []model.Property[network]{model.Reachable("All", func(s *network) bool { return int(s.Got[0]) == len(messages) })},
+			Properties: []model.Property[network]{model.Reachable("All", func(s *network) bool {
+				return int(s.Got[0]) == len(messages)
+			})},
 		}
 	})
 	return checkertest.Check(t, machinetest.New(t, def, model.Selection{}), checker.Options{})
@@ -56,8 +60,12 @@ func TestLinks(t *testing.T) {
 	for name, receive := range map[string]model.Action[network]{
 		"ActOn3": model.ActOn3("Receive", to, from, func(s *network, b, a node) *link { return &s.Links[a][b] }, nil,
 			func(s *network, b, a node, _ uint8) { pop(s, b, a) }),
-		"Act2": model.Act2("Receive", to, from, func(s *network, b, a node) bool { return !s.Links[a][b].Empty() }, pop),
-		"sender first": model.Act2("Receive", from, to, func(s *network, a, b node) bool { return !s.Links[a][b].Empty() },
+		"Act2": model.Act2("Receive", to, from, func(s *network, b, a node) bool {
+			return !s.Links[a][b].Empty()
+		}, pop),
+		"sender first": model.Act2("Receive", from, to, func(s *network, a, b node) bool {
+			return !s.Links[a][b].Empty()
+		},
 			func(s *network, a, b node) { pop(s, b, a) }),
 	} {
 		trace := searchLinks(t, receive.By(to), 7, 7).Result("All").Trace
@@ -65,8 +73,11 @@ func TestLinks(t *testing.T) {
 		if got, want := chartText(trace), "west,east: 1east>west3 2east>west4"; got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
-		for name, node := range map[string]string{"Links[east][west]": "east", "Seen[west][east][1]": "west", "Sent": ""} {
-			if !slices.ContainsFunc(trace.Steps[0].Fields, func(f result.Field) bool { return f.Name == name && f.Node == node }) {
+		for name, node := range map[string]string{"Links[east][west]": "east",
+			"Seen[west][east][1]": "west", "Sent": ""} {
+			if !slices.ContainsFunc(trace.Steps[0].Fields, func(f result.Field) bool {
+				return f.Name == name && f.Node == node
+			}) {
 				t.Errorf("got %v, want the field %s of the node %q", trace.Steps[0].Fields, name, node)
 			}
 		}

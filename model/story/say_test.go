@@ -77,7 +77,8 @@ func TestSourceLines(t *testing.T) {
 		story.Say(&other, "a", "speaks for a copy")
 	})
 	got := fmt.Sprint(step.Clauses, step.Faulty)
-	want := fmt.Sprintf("[{a speaks for a part of the state {model/story/say_test.go %d} }] [{P-1 {model/story/say_test.go %d}}]", line+3, line+4)
+	want := fmt.Sprintf("[{a speaks for a part of the state {model/story/say_test.go "+
+		"%d} }] [{P-1 {model/story/say_test.go %d}}]", line+3, line+4)
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

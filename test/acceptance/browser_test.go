@@ -88,7 +88,8 @@ func browser(t *testing.T) *tab {
 // open loads a page in a new document.
 func (b *tab) open(url string, width int64) {
 	b.Helper()
-	if err := chromedp.Do(b.ctx, chromedp.EmulateViewport(width, 900), chromedp.Navigate("about:blank"), chromedp.Navigate(url)); err != nil {
+	if err := chromedp.Do(b.ctx, chromedp.EmulateViewport(width, 900),
+		chromedp.Navigate("about:blank"), chromedp.Navigate(url)); err != nil {
 		b.Fatal(err)
 	}
 }
@@ -97,7 +98,8 @@ func (b *tab) open(url string, width int64) {
 // that arrives in between may move it.
 func (b *tab) click(selector string) {
 	b.Helper()
-	b.until(fmt.Sprintf(`(e => e?.checkVisibility() && !e.disabled && (e.click(), true))(document.querySelector(%q))`, selector))
+	b.until(fmt.Sprintf(`(e => e?.checkVisibility() && !e.disabled `+
+		`&& (e.click(), true))(document.querySelector(%q))`, selector))
 }
 
 func valueOf[T any](b *tab, expression string) T {
@@ -113,7 +115,8 @@ func (b *tab) until(condition string) {
 	b.Helper()
 	for start := time.Now(); !valueOf[bool](b, "!!("+condition+")"); time.Sleep(20 * time.Millisecond) {
 		if time.Since(start) > patience {
-			b.Fatalf("%s: never true in %q", condition, valueOf[string](b, `document.querySelector("main").textContent`))
+			b.Fatalf("%s: never true in %q", condition,
+				valueOf[string](b, `document.querySelector("main").textContent`))
 		}
 	}
 }
@@ -245,7 +248,8 @@ func TestKeyboard(t *testing.T) {
 	const top = `Math.round($("steps").getBoundingClientRect().top)`
 	scrolled := valueOf[int](b, `scrollBy(0, 200), `+top)
 	b.press(kb.Enter, "#more summary")
-	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length === %d && !document.querySelector("#stage .was")`, cure+1))
+	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length `+
+		`=== %d && !document.querySelector("#stage .was")`, cure+1))
 	b.until(`!document.querySelector(".searching") && document.activeElement.matches("#more summary")`)
 	if got := valueOf[int](b, top); got < scrolled-1 || got > scrolled+1 {
 		t.Errorf("got the steps at y = %v after branching, want %v", got, scrolled)
@@ -258,7 +262,8 @@ func TestKeyboard(t *testing.T) {
 func visible(b *tab, selectors ...string) {
 	b.Helper()
 	for _, s := range selectors {
-		if top := valueOf[float64](b, fmt.Sprintf(`document.querySelector(%q).getBoundingClientRect().top`, s)); top < 0 || top > 650 {
+		if top := valueOf[float64](b,
+			fmt.Sprintf(`document.querySelector(%q).getBoundingClientRect().top`, s)); top < 0 || top > 650 {
 			b.Errorf("%s: %s begins at %v, out of sight", valueOf[string](b, "location.hash"), s, top)
 		}
 	}
@@ -288,11 +293,14 @@ func TestKnownBugs(t *testing.T) {
 	b := browser(t)
 	b.open(serve(t, "all")+"#spec=node-health", 1400)
 	b.until(`document.querySelector("#verdict.bad") && document.querySelector("#steps abbr")?.title.length > 10`)
-	b.until(`document.querySelector("#known")?.textContent.includes("finding-4") && document.querySelector("#known .good")`)
+	b.until(`document.querySelector("#known")?.textContent.includes("finding-4") ` +
+		`&& document.querySelector("#known .good")`)
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && document.querySelector("#remains a")`)
-	b.until(`document.querySelector(".step[aria-current]").textContent.includes("updates lastHeartbeatTime")`) // the cure
-	b.until(`document.querySelector("#about li") && !/Files|Trying a fix|\.go\b/.test(document.querySelector("#about").textContent)`)
+	// The cure.
+	b.until(`document.querySelector(".step[aria-current]").textContent.includes("updates lastHeartbeatTime")`)
+	b.until(`document.querySelector("#about li") && !/Files|Trying ` +
+		`a fix|\.go\b/.test(document.querySelector("#about").textContent)`)
 	b.until(`document.querySelector("#answer strong").textContent.includes("in the scenario recon.")`)
 	b.click("#remains a")
 	b.until(`location.hash.includes("property=NoEraseInCheckWindow") && location.hash.includes("step=")`)
@@ -326,7 +334,8 @@ func TestCure(t *testing.T) {
 	b.open(serve(t, "all", "HDDS-17430"), 1366)
 	b.until(`document.querySelector("#verdict.bad") && !document.querySelector("#instead")`)
 	b.click("#fix")
-	b.until(`document.querySelector("#verdict.good") && document.querySelector("#instead")?.getBoundingClientRect().top < innerHeight`)
+	b.until(`document.querySelector("#verdict.good") && ` +
+		`document.querySelector("#instead")?.getBoundingClientRect().top < innerHeight`)
 	b.until(`([...document.querySelectorAll("#instead button")].find(e => e.textContent.includes("puts c1 into"))?.click(),
 		!document.querySelector("#instead"))`)
 	b.until(`!document.querySelector("#stage .picture .bad")`)
@@ -337,7 +346,8 @@ func TestExploreBug(t *testing.T) {
 	b := browser(t)
 	says := func(selector, text string) {
 		t.Helper()
-		b.until(fmt.Sprintf(`document.querySelector(%q)?.textContent.toLowerCase().includes(%q)`, selector, strings.ToLower(text)))
+		b.until(fmt.Sprintf(`document.querySelector(%q)?.textContent.toLowerCase().includes(%q)`,
+			selector, strings.ToLower(text)))
 	}
 	url := serve(t, "all")
 	for _, def := range specsOfCode() {
@@ -377,7 +387,8 @@ func TestNoStaleVerdict(t *testing.T) {
 	b.open(url+"#spec=finding-1&fix=hold-apply", 1400)
 	b.until(`document.querySelector("#verdict.good")`)
 	// This listener runs right after the page's own, before any response can arrive.
-	valueOf[bool](b, `addEventListener("hashchange", () => { window.shown = $("verdict").className + ": " + $("answer").textContent }),
+	valueOf[bool](b,
+		`addEventListener("hashchange", () => { window.shown = $("verdict").className + ": " + $("answer").textContent }),
 		$("set Scenario").value = "ozone-2.2.1", $("set Scenario").dispatchEvent(new Event("change"))`)
 	b.until(`window.shown`)
 	if got := valueOf[string](b, `window.shown`); !strings.HasPrefix(got, "answer: Searching") {
@@ -397,8 +408,10 @@ func TestStepsWithoutStory(t *testing.T) {
 	b := browser(t)
 	url := serve(t, "all")
 	b.open(url+"#spec=dekker", 1400)
-	b.until(`/Look: Line.0. looking → yielding.*with --fix turn: /.test(document.querySelector(".step.loop")?.textContent)`)
-	b.until(`document.querySelectorAll(".step.loop").length === 6 && document.querySelector("#fields tr").matches(".changed")`)
+	b.until(`/Look: Line.0. looking → yielding.*with --fix turn: ` +
+		`/.test(document.querySelector(".step.loop")?.textContent)`)
+	b.until(`document.querySelectorAll(".step.loop").length === ` +
+		`6 && document.querySelector("#fields tr").matches(".changed")`)
 	b.open(url+"#spec=paxos&set.quorum=1", 1400)
 	b.until(`document.querySelector("#verdict.bad")?.textContent.includes("Consensus is violated")`)
 }
@@ -430,14 +443,16 @@ func TestAuthor(t *testing.T) {
 	b.click(`[id="fix three-way"]`)
 	b.until(`document.querySelector("#verdict.bad") && !document.querySelector('[id="fix three-way"]').checked`)
 	b.until(`(e => (e.value = "0", e.dispatchEvent(new Event("change"))))(document.getElementById("set faults"))`)
-	b.until(`document.querySelector("#verdict.good") && document.querySelector("#table").textContent.includes("network faults 0")`)
+	b.until(`document.querySelector("#verdict.good") && ` +
+		`document.querySelector("#table").textContent.includes("network faults 0")`)
 
 	for link, want := range map[string]string{
 		"spec=nope": "no spec nope", "spec=handshake&property=Nope": "Nope", "spec=handshake&scenario=nope": "nope",
 		"spec=handshake&fix=on&property=NoGhostConnection": "holds", "spec=handshake&bug=1": "bug", "nope": "nope",
 	} {
 		b.open(url+"#"+link, 1400)
-		b.until(fmt.Sprintf(`document.querySelector("#alert")?.textContent.includes(%q) && !document.querySelector(".step")`, want))
+		b.until(fmt.Sprintf(`document.querySelector("#alert")?.textContent.includes(%q) `+
+			`&& !document.querySelector(".step")`, want))
 	}
 }
 
@@ -445,7 +460,8 @@ func TestAuthor(t *testing.T) {
 func TestHonest(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)
-	for name, want := range map[string]string{"lamport": "within the constraint", "two-phase": "All 288 possible states"} {
+	for name, want := range map[string]string{"lamport": "within the constraint",
+		"two-phase": "All 288 possible states"} {
 		b.open(url+"#spec="+name+"&initial=0", 1400)
 		b.until(fmt.Sprintf(`document.querySelector("#verdict.good")?.textContent.includes(%q)`, want))
 	}
@@ -454,7 +470,8 @@ func TestHonest(t *testing.T) {
 // flawedFixes has a fix that always removes the violation of Bounded. The setting flaw selects what
 // else is wrong.
 var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Small]) {
-	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock", "old", "added", "witness", "never", "asserts", "hangs")
+	flaw := model.Choice(c, "flaw", "none", "", "none", "deadlock",
+		"old", "added", "witness", "never", "asserts", "hangs")
 	fixed, other := c.Fix("stop", ""), c.OptionalFix("other", "")
 	is := func(n uint8) func(*Small) bool { return func(s *Small) bool { return s.N == n } }
 	if fixed {
@@ -472,12 +489,14 @@ var flawedFixes = counting("flawed", "", func(c *model.Config, s *model.Spec[Sma
 	case "asserts":
 		s.Actions = append(s.Actions, model.Do("Look", func(s *Small) { model.Assert(s.N < 2, "it is small") }))
 	case "hangs":
-		s.Actions = []model.Action[Small]{model.Do("Wake", func(s *Small) { s.N = 1 }).When(fixed), model.Do("Poll", func(*Small) {})}
+		s.Actions = []model.Action[Small]{model.Do("Wake", func(s *Small) { s.N = 1 }).When(fixed),
+			model.Do("Poll", func(*Small) {})}
 	case "never":
 		s.Properties = append(s.Properties, model.Reachable("Nine", is(9)))
 	}
 }).With(story.About{Bugs: []story.Bug{{
-	ID: "B", Source: story.Ours, Properties: []string{"Other"}, Fix: []string{"other"}, Breaks: map[string][]string{"Other": nil},
+	ID: "B", Source: story.Ours, Properties: []string{"Other"},
+	Fix: []string{"other"}, Breaks: map[string][]string{"Other": nil},
 }}})
 
 // TestBannerOfFix checks that the verdict is green only if all checks of the scenario pass with the
@@ -577,16 +596,21 @@ func serve(t *testing.T, set string, args ...string) string {
 func oddSpecs() []*model.Definition {
 	odd := []*model.Definition{
 		counting("no-actions", "", func(_ *model.Config, s *model.Spec[Small]) { s.Actions = nil }),
-		counting("at-once", "", func(_ *model.Config, s *model.Spec[Small]) { s.Properties = []model.Property[Small]{below("Never", 0)} }),
+		counting("at-once", "", func(_ *model.Config, s *model.Spec[Small]) {
+			s.Properties = []model.Property[Small]{below("Never", 0)}
+		}),
 		counting("temporal", "", func(_ *model.Config, s *model.Spec[Small]) {
 			s.Properties = []model.Property[Small]{model.Eventually("Ends", func(s *Small) bool { return s.N == 4 })}
 		}),
 		counting("refines", "", func(_ *model.Config, s *model.Spec[Small]) {
 			s.Properties = []model.Property[Small]{
-				model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}}, func(s *Small) Small { return Small{s.N / 3} }),
+				model.Refines("Implements", &model.Spec[Small]{Init: []Small{{}}},
+					func(s *Small) Small { return Small{s.N / 3} }),
 			}
 		}),
-		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) { s.Story.Picture = func(*story.Picture, *Small) {} }),
+		counting("empty-picture", "", func(_ *model.Config, s *model.Spec[Small]) {
+			s.Story.Picture = func(*story.Picture, *Small) {}
+		}),
 	}
 	for _, def := range specs {
 		if def != endless && def != spins {
@@ -610,7 +634,8 @@ func TestOddSpecs(t *testing.T) {
 		valueOf[int](b, `document.querySelectorAll("details").forEach(d => { d.open = true }), 0`)
 		b.until(`document.querySelector("#more").childElementCount > 1`)
 		if valueOf[bool](b, `!!document.querySelector("#alert")`) {
-			t.Errorf("%s: got an error: %s", def.Name, valueOf[string](b, `document.querySelector("#alert").textContent`))
+			t.Errorf("%s: got an error: %s", def.Name,
+				valueOf[string](b, `document.querySelector("#alert").textContent`))
 		}
 	}
 }
@@ -620,7 +645,8 @@ type lamp struct{ On, Used bool }
 
 // hostileLabels contain syntax of HTML, JavaScript, URLs and templates.
 var hostileLabels = []string{
-	`</script><script>alert(1)</script>`, `<img src=x onerror=alert(1)>`, `"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!--", "&step=x#=%41+",
+	`</script><script>alert(1)</script>`, `<img src=x onerror=alert(1)>`,
+	`"><b onmouseover='x'>`, "&lt;&amp;&#60;", "<!--", "&step=x#=%41+",
 	strings.Repeat("x", 500), "__proto__", "\u2028x", "{{.}}", "${x}",
 }
 
@@ -657,10 +683,12 @@ func TestHostile(t *testing.T) {
 		b.until(`document.querySelector("#verdict.good")`)
 		valueOf[int](b, `document.querySelectorAll("details").forEach(d => { d.open = true }), 0`)
 		b.fits()
-		if got := valueOf[string](b, `document.querySelector(".step[data-step='1']").textContent`); !strings.Contains(got, label) {
+		if got := valueOf[string](b,
+			`document.querySelector(".step[data-step='1']").textContent`); !strings.Contains(got, label) {
 			t.Errorf("got %q, want %q in it", got, label)
 		}
-		if n := valueOf[int](b, `document.querySelectorAll("main img:not(#chart > img), main script, main [onmouseover]").length`); n != 0 {
+		if n := valueOf[int](b,
+			`document.querySelectorAll("main img:not(#chart > img), main script, main [onmouseover]").length`); n != 0 {
 			t.Errorf("%q: got %d elements", label, n)
 		}
 	}

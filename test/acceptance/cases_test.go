@@ -39,8 +39,9 @@ func TestCases(t *testing.T) {
 			{"txt dot svg", `after step 2\b.* Nodes\[0, 1\].Role follower`, 1},
 		},
 		"fix-hangs --fix on": {{"txt dot svg", `5 WriteMarker:? Disk.Logs\[2\].Records 0 → 1`, 1}},
-		"rwmutex":            {{"txt", `settings: buffer=1, events=3`, 1}, {"txt dot svg", `9 registrar:? CallLock`, 1}},
-		"duplicates":         {{"txt", `✗ QueueGoes is violated`, 1}},
+		"rwmutex": {{"txt", `settings: buffer=1, events=3`, 1},
+			{"txt dot svg", `9 registrar:? CallLock`, 1}},
+		"duplicates": {{"txt", `✗ QueueGoes is violated`, 1}},
 		"lease": {
 			{"json", `"lanes": ?\[ ?"", ?"A", ?"B", ?"manager" ?\]`, 1},
 			{"txt dot svg", `\b1 A:? Ask:? .* 3 manager:? Decide.* 4 Tick.* 8 A:? Hear`, 1},
@@ -48,7 +49,8 @@ func TestCases(t *testing.T) {
 			{"files", `chart`, 1},
 		},
 		"fencing": {
-			{"txt dot svg", `2 new:? Recover:? Recovery idle → fencing;? Net( \+\{Kind: fence, From: new, To: b.\}){3}`, 1},
+			{"txt dot svg",
+				`2 new:? Recover:? Recovery idle → fencing;? Net( \+\{Kind: fence, From: new, To: b.\}){3}`, 1},
 			{"txt dot svg", `Store\[b3\].Has false → true`, 1},
 			{"json", `"lanes": ?\[ ?"b1", ?"b2", ?"b3", ?"old", ?"new" ?\]`, 1},
 			{"json", `"from": ?"new", ?"to": ?"b3", ?"sent": ?2, ?"derived"`, 1},
@@ -62,7 +64,8 @@ func TestCases(t *testing.T) {
 			{"txt dot svg", `after step 7\b.* Cache.Job.Succeeded 0;? JobWatch \[\{Version: 1, Succeeded: 1\}\]`, 1},
 			{"txt dot svg", `\{Pod: 0, Phase: succeeded\}`, 2}, // sent and received
 			{"txt dot svg", `\[podevent`, 0},
-			{"json", `"text": ?"\{Version: 1, Succeeded: 1\}", ?"from": ?"controller", ?"to": ?"cache", ?"sent": ?5, ?"derived"`, 1},
+			{"json", `"text": ?"\{Version: 1, Succeeded: 1\}", ?"from": ` +
+				`?"controller", ?"to": ?"cache", ?"sent": ?5, ?"derived"`, 1},
 			{"svg", `dashed: not received`, 1},
 		},
 		"nats-6944": {
@@ -79,7 +82,8 @@ func TestCases(t *testing.T) {
 			if err := build(".", program, "./testdata/cases/"+name); err != nil {
 				t.Fatal(err)
 			}
-			text, err := output(dir, program, strings.Fields("check -o out.dot -o out.json -o chart=out.svg -o graphs/ "+args)...)
+			text, err := output(dir, program,
+				strings.Fields("check -o out.dot -o out.json -o chart=out.svg -o graphs/ "+args)...)
 			if err == nil || !regexp.MustCompile(`exit status 1[123]`).MatchString(err.Error()) {
 				t.Fatalf("got %v, want the exit status of a violation", err)
 			}

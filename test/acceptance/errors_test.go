@@ -93,7 +93,8 @@ type workFolder string
 func (h workFolder) run(command string) (code int, out, messages string) {
 	c := exec.Command("sh", "-c", command)
 	c.Dir = string(h)
-	c.Env = []string{"PATH=" + filepath.Join(string(h), "bin") + string(filepath.ListSeparator) + os.Getenv("PATH"), "HOME=" + string(h), "LC_ALL=C"}
+	c.Env = []string{"PATH=" + filepath.Join(string(h),
+		"bin") + string(filepath.ListSeparator) + os.Getenv("PATH"), "HOME=" + string(h), "LC_ALL=C"}
 	var stdout, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &stdout, &stderr
 	err := c.Run()

@@ -12,7 +12,8 @@ import (
 // TestQuintReadsITF reads traces with the parser of Quint. It needs Node.js, and the package
 // @informalsystems/quint in NODE_PATH.
 func TestQuintReadsITF(t *testing.T) {
-	const load = `const itf = require("@informalsystems/quint/dist/src/itf"), ir = require("@informalsystems/quint/dist/src/ir/IRprinting");`
+	const load = `const itf = require("@informalsystems/quint/dist/src/itf"), ` +
+		`ir = require("@informalsystems/quint/dist/src/ir/IRprinting");`
 	testenv.Need(t, "node", "-e", load)
 	for args, want := range map[string]string{
 		"dekker": `"Line", List("looking", "looking"), "Turn", 0, ` +
@@ -24,7 +25,8 @@ func TestQuintReadsITF(t *testing.T) {
 		if err := os.WriteFile(file, written(t, "itf", "trace", args), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got, err := output(".", "node", "-e", load+`console.log(ir.expressionToString(itf.ofItf(require(process.argv[1])).at(-1)))`, file)
+		got, err := output(".", "node", "-e",
+			load+`console.log(ir.expressionToString(itf.ofItf(require(process.argv[1])).at(-1)))`, file)
 		if err != nil || !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, %v, want %s", args, got, err, want)
 		}

@@ -58,7 +58,9 @@ func inBubble(f func()) {
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // the first call starts goroutines, which must be outside
 	_ = flag.CommandLine.Parse(nil)                      // the arguments are for f
 	test := func(t *testing.T) { synctest.Test(t, func(*testing.T) { f() }) }
-	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "mc", F: test}}, nil, nil)
+	testing.Main(func(_, _ string) (bool, error) {
+		return true, nil
+	}, []testing.InternalTest{{Name: "mc", F: test}}, nil, nil)
 }
 
 // specSets returns the specs for each value of SPECS.

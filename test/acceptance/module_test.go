@@ -32,7 +32,8 @@ func TestNoNetwork(t *testing.T) {
 		return file
 	}
 	for file, text := range map[string]string{
-		"cli/serve.go":                   "package cli\n\nfunc (a *app) serveExplorer(map[string][]string, int) error { return nil }\n",
+		"cli/serve.go": "package cli\n\nfunc (a *app) " +
+			"serveExplorer(map[string][]string, int) error { return nil }\n",
 		"cli/internal/explore/server.go": "package explore\n",
 	} {
 		replace[filepath.Join(repository, file)] = write(filepath.Base(file), text)
@@ -42,7 +43,8 @@ func TestNoNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	program := filepath.Join(dir, "mc")
-	if _, err := output(repository, "go", "build", "-overlay", write("overlay.json", string(text)), "-o", program, "./cmd/mc"); err != nil {
+	if _, err := output(repository, "go", "build", "-overlay",
+		write("overlay.json", string(text)), "-o", program, "./cmd/mc"); err != nil {
 		t.Fatal(err)
 	}
 	if found := networking(t, program); len(found) > 0 {
@@ -126,7 +128,8 @@ func TestPinned(t *testing.T) {
 	dir := t.TempDir()
 	const pin = "golang.org/x/sync v0.0.0-20190911185100-cd5d95a43a6e"
 	for name, text := range map[string]string{
-		"go.mod": fmt.Sprintf("module user\n\ngo 1.26.0\n\nrequire (\n\t%s\n\t%s v0.0.0\n)\n\nreplace %[2]s => %s\n", pin, module, repository),
+		"go.mod": fmt.Sprintf("module user\n\ngo 1.26.0\n\nrequire (\n\t%s\n\t%s "+
+			"v0.0.0\n)\n\nreplace %[2]s => %s\n", pin, module, repository),
 		"user_test.go": fmt.Sprintf("package user\n\nimport (\n\t_ %q\n\t_ %q\n\t_ %q\n)\n",
 			"golang.org/x/sync/errgroup", module+"/modeltest", module+"/model/record"),
 	} {

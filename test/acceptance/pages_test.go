@@ -70,17 +70,19 @@ type page struct {
 }
 
 var (
-	block     = regexp.MustCompile("(?sm)^```(\\w[\\w .-]*)\n(.*?)^```$")
-	fileName  = regexp.MustCompile(`^// ((?:\w+test/)?\w+\.go)\n\n?`)
-	testFile  = regexp.MustCompile(`^// (\w+test/)?\w+_test\.go\n`)
-	excerpt   = regexp.MustCompile(`(?s)^// (spec/\S+\.go)\n(.*)`)
-	builder   = regexp.MustCompile(`\nfunc (\w+)\(\w* ?\*model\.Config\)`) // names the file of a spec without a file name
+	block    = regexp.MustCompile("(?sm)^```(\\w[\\w .-]*)\n(.*?)^```$")
+	fileName = regexp.MustCompile(`^// ((?:\w+test/)?\w+\.go)\n\n?`)
+	testFile = regexp.MustCompile(`^// (\w+test/)?\w+_test\.go\n`)
+	excerpt  = regexp.MustCompile(`(?s)^// (spec/\S+\.go)\n(.*)`)
+	// Names the file of a spec without a file name.
+	builder   = regexp.MustCompile(`\nfunc (\w+)\(\w* ?\*model\.Config\)`)
 	qualifier = regexp.MustCompile(`\b(\w+)\.[A-Z]`)
 	runLine   = regexp.MustCompile(`(?m)^ *- run: (.*)$`)
 	code      = regexp.MustCompile("`[^`]+`")
-	trailing  = regexp.MustCompile(`(?m) +$`)                                                        // go test indents empty lines
-	costs     = regexp.MustCompile(`(?m)^ +\d+ s, [\d,]+\s+generated\s+states/s(;[^;]*?\sbytes)?\n`) // of a slow search
-	seconds   = regexp.MustCompile(`(?m)^(ok .*\t)(\(cached\)|[0-9.]+s)$`)
+	// Go test indents empty lines.
+	trailing = regexp.MustCompile(`(?m) +$`)
+	costs    = regexp.MustCompile(`(?m)^ +\d+ s, [\d,]+\s+generated\s+states/s(;[^;]*?\sbytes)?\n`) // of a slow search
+	seconds  = regexp.MustCompile(`(?m)^(ok .*\t)(\(cached\)|[0-9.]+s)$`)
 )
 
 // lockProgram is where the program of a page is built. go run uses such a folder, so it prints the
@@ -88,11 +90,13 @@ var (
 const lockProgram = "../go-build1/b001/exe/lock"
 
 // imports maps package names to import paths, for Go code without a package clause.
-var imports = map[string]string{"fmt": "fmt", "slices": "slices", "strings": "strings", "model": "mc/model", "story": "mc/model/story"}
+var imports = map[string]string{"fmt": "fmt", "slices": "slices",
+	"strings": "strings", "model": "mc/model", "story": "mc/model/story"}
 
 func newPage(t *testing.T) *page {
 	p := &page{T: t, dir: filepath.Join(t.TempDir(), "lock")}
-	if err := errors.Join(os.Mkdir(p.dir, 0o755), os.MkdirAll(filepath.Dir(filepath.Join(p.dir, lockProgram)), 0o755)); err != nil {
+	if err := errors.Join(os.Mkdir(p.dir, 0o755),
+		os.MkdirAll(filepath.Dir(filepath.Join(p.dir, lockProgram)), 0o755)); err != nil {
 		t.Fatal(err)
 	}
 	if err := errors.Join(os.Symlink(repository, filepath.Join(p.dir, "..", "mc")),
@@ -105,7 +109,8 @@ func newPage(t *testing.T) *page {
 // block processes a fenced block and returns its updated text.
 func (p *page) block(language, text string) string {
 	switch strings.Fields(language)[0] {
-	case "tla", "python", "log": // a test of package modeltest runs the Python program, and test/ozone looks for the log lines
+	// A test of package modeltest runs the Python program, and test/ozone looks for the log lines.
+	case "tla", "python", "log":
 	case "go":
 		if testFile.MatchString(text) {
 			p.writeGo(text)
@@ -216,7 +221,8 @@ func (p *page) patch(file, diff string) {
 		p.Skip(err)
 	}
 	p.patched = filepath.Join(dir, "mc")
-	if _, err := output(repository, "go", "build", "-overlay", filepath.Join(dir, "overlay.json"), "-o", p.patched, "./cmd/mc"); err != nil {
+	if _, err := output(repository, "go", "build", "-overlay",
+		filepath.Join(dir, "overlay.json"), "-o", p.patched, "./cmd/mc"); err != nil {
 		p.Fatal(err)
 	}
 }
@@ -279,7 +285,8 @@ func (p *page) run(line string) (string, error) {
 	}
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = p.dir
-	cmd.Env = append(os.Environ(), "GOFLAGS="+goFlags, "GOWORK=off", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), "GOFLAGS="+goFlags, "GOWORK=off",
+		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := cmd.Output()
 	out = costs.ReplaceAll(out, nil)
 	return seconds.ReplaceAllString(trailing.ReplaceAllString(string(out), ""), "${1}0.1s"), err

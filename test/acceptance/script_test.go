@@ -22,7 +22,8 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:       *update,
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "interrupt": interrupt},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits,
+			"interrupt": interrupt},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("CLOCK", "simulated")
 			return nil

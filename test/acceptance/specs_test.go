@@ -91,9 +91,14 @@ type Small struct {
 			s.Actions[1] = s.Actions[1].Fair(model.Weak)
 		}
 		if c.Bool("spin", false, "there is something else to do") {
-			s.Actions = append(s.Actions, model.Act("Skip", func(s *Small) bool { return s.N == 1 }, func(s *Small) { s.N = 4 }),
-				model.Act("Return", func(s *Small) bool { return s.N == 4 }, func(s *Small) { s.N = 1 }).Fair(model.Weak))
-			s.Actions[0] = model.Act("Inc", func(s *Small) bool { return s.N < 3 }, func(s *Small) { s.N++ }).Fair(model.Weak)
+			s.Actions = append(s.Actions,
+				model.Act("Skip", func(s *Small) bool { return s.N == 1 }, func(s *Small) { s.N = 4 }),
+				model.Act("Return", func(s *Small) bool {
+					return s.N == 4
+				}, func(s *Small) { s.N = 1 }).Fair(model.Weak))
+			s.Actions[0] = model.Act("Inc", func(s *Small) bool {
+				return s.N < 3
+			}, func(s *Small) { s.N++ }).Fair(model.Weak)
 		}
 		is := func(n uint8) func(*Small) bool { return func(s *Small) bool { return s.N == n } }
 		s.Properties = []model.Property[Small]{model.LeadsTo("ThreeComes", is(0), is(3)).Doc("from nothing to three")}
@@ -114,7 +119,9 @@ type Small struct {
 	seats,
 	spins,
 	counting("step", "goes back", func(_ *model.Config, s *model.Spec[Small]) {
-		s.Properties = []model.Property[Small]{model.EveryStep("NeverBack", func(s, t *Small) bool { return s.N <= t.N })}
+		s.Properties = []model.Property[Small]{model.EveryStep("NeverBack", func(s, t *Small) bool {
+			return s.N <= t.N
+		})}
 	}),
 	twophase.Definition,
 	counting("vacuous", "never gets there", func(_ *model.Config, s *model.Spec[Small]) {
@@ -139,8 +146,12 @@ var seats = model.Define("seats", "three seats, one as good as the other", func(
 	return &model.Spec[Seats]{
 		Init: []Seats{{}},
 		Actions: []model.Action[Seats]{
-			model.Act1("Sit", all, func(_ *Seats, x Seat) bool { return !crooked || x > 0 }, func(s *Seats, x Seat) { s.Taken.Add(x) }),
-			model.Act1("Stand", all, func(s *Seats, x Seat) bool { return s.Taken.Has(x) }, func(s *Seats, x Seat) { s.Taken.Remove(x) }),
+			model.Act1("Sit", all, func(_ *Seats, x Seat) bool {
+				return !crooked || x > 0
+			}, func(s *Seats, x Seat) { s.Taken.Add(x) }),
+			model.Act1("Stand", all, func(s *Seats, x Seat) bool {
+				return s.Taken.Has(x)
+			}, func(s *Seats, x Seat) { s.Taken.Remove(x) }),
 		},
 		Properties: []model.Property[Seats]{
 			model.Always("Fits", func(s *Seats) bool { return s.Taken.Len() <= 3 }),
@@ -203,14 +214,19 @@ var chance atomic.Uint32
 // badSpecs are specs with errors.
 var badSpecs = []*model.Definition{
 	counting("bad-chance", "counts by chance", func(_ *model.Config, s *model.Spec[Small]) {
-		s.Actions[0] = model.Act("Inc", func(s *Small) bool { return s.N < 100 }, func(s *Small) { s.N = 1 + uint8(chance.Add(1)%100) })
+		s.Actions[0] = model.Act("Inc", func(s *Small) bool {
+			return s.N < 100
+		}, func(s *Small) { s.N = 1 + uint8(chance.Add(1)%100) })
 		s.Properties = []model.Property[Small]{below("Below", 200)}
 	}),
-	model.Define("bad-state", "has a pointer in its state", func(*model.Config) *model.Spec[struct{ P *int }] { return nil }),
+	model.Define("bad-state", "has a pointer in its state",
+		func(*model.Config) *model.Spec[struct{ P *int }] { return nil }),
 	model.Define("bad-texts", "::error::\x1b[31mred ##[error]", func(*model.Config) *model.Spec[Texts] {
 		return &model.Spec[Texts]{
-			Init:    []Texts{{}},
-			Actions: []model.Action[Texts]{model.Act("Inc", func(s *Texts) bool { return s.N < 3 }, func(s *Texts) { s.N++ })},
+			Init: []Texts{{}},
+			Actions: []model.Action[Texts]{model.Act("Inc", func(s *Texts) bool {
+				return s.N < 3
+			}, func(s *Texts) { s.N++ })},
 			Properties: []model.Property[Texts]{
 				model.Always("Any", func(*Texts) bool { return true }).Doc("::add-mask::mc"),
 				model.Always("BelowThree", func(s *Texts) bool { return s.N < 3 }),

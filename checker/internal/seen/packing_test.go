@@ -67,7 +67,8 @@ func TestPacking(t *testing.T) {
 			other := slices.Clone(states[:words])
 			i := r.IntN(words)
 			other[i] ^= 1 << r.IntN(64)
-			if got, want := p.pack(other, out), (other[i]^base[i])&^varies[i] == 0; got != want || p.fits(other) != want {
+			if got, want := p.pack(other, out), (other[i]^base[i])&^varies[i] == 0; got != want ||
+				p.fits(other) != want {
 				t.Fatalf("seed %d: got fit %v, %v, want %v", seed, got, p.fits(other), want)
 			}
 		}

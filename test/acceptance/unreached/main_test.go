@@ -28,7 +28,8 @@ func text(s *State) string {
 	} {
 		block := cover.ProfileBlock{StartLine: c.line, EndLine: c.line + 2, NumStmt: 1, Count: c.count}
 		_, problems, err := check("p.go", source, []cover.ProfileBlock{block})
-		if got := strings.Join(problems, ""); err != nil || !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
+		if got := strings.Join(problems, ""); err != nil ||
+			!strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("line %d, count %d: got %q, %v; want %q", c.line, c.count, got, err, c.want)
 		}
 	}
