@@ -32,12 +32,14 @@ func WriteGitHub(w io.Writer, d *Document, _ Options) error {
 // given details.
 func (t *junitCase) annotation(details string) string {
 	severity := "warning"
-	if t.Failure != nil || t.Error != nil && t.Error.Type == "spec error" {
+	isSpecError := t.Error != nil && t.Error.Type == "spec error"
+	if t.Failure != nil || isSpecError {
 		severity = "error"
 	}
 	properties := "title=" + githubPropertyEscapes.Replace(clip(t.Name, maxGitHubTitle))
 	if t.File != "" {
-		properties = fmt.Sprintf("file=%s,line=%d,%s", githubPropertyEscapes.Replace(t.File), t.Line, properties)
+		file := githubPropertyEscapes.Replace(t.File)
+		properties = fmt.Sprintf("file=%s,line=%d,%s", file, t.Line, properties)
 	}
 	message := clip(strings.TrimSpace(t.message+"\n"+details), maxGitHubMessage)
 	return fmt.Sprintf("::%s %s::%s\n", severity, properties, githubMessageEscapes.Replace(message))
@@ -55,5 +57,6 @@ func clip(s string, maxBytes int) string {
 // GitHub decodes these characters in the message and in the properties of a workflow command.
 var (
 	githubMessageEscapes  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
-	githubPropertyEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
+	githubPropertyEscapes = strings.NewReplacer(
+		"%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )
