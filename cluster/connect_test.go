@@ -77,8 +77,8 @@ func newIdentity(t *testing.T, name string) identity {
 	return identity{pair, writeFile(t, string(certPEM)), writeFile(t, string(keyPEM)), string(keyPEM)}
 }
 
-// startProxy starts a TLS proxy in front of a server, and returns its address. It requires the certificate of user or,
-// if user is nil, the API key secret. Its refusals quote the key.
+// startProxy starts a TLS proxy in front of a server, and returns its address. It requires the
+// certificate of user or, if user is nil, the API key secret. Its refusals quote the key.
 func startProxy(t *testing.T, server string, own identity, user *identity) string {
 	discard := slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	var protocols http.Protocols
@@ -114,8 +114,9 @@ func startProxy(t *testing.T, server string, own identity, user *identity) strin
 	return proxy.Listener.Addr().String()
 }
 
-// TestSecuredServer completes some levels of a search, and then tries wrong settings. Each must end check and worker
-// with its cause. With the right settings, the same command must then give the result of the search in memory.
+// TestSecuredServer completes some levels of a search, and then tries wrong settings. Each must end
+// check and worker with its cause. With the right settings, the same command must then give the
+// result of the search in memory.
 func TestSecuredServer(t *testing.T) {
 	plain, _ := startServer(t)
 	server, user := newIdentity(t, "server"), newIdentity(t, "user")
@@ -214,7 +215,8 @@ func TestSecuredServer(t *testing.T) {
 	wantNoKey(t, storedText(t, plain, checkpoint))
 }
 
-// storedText returns the files of a search and the history of its last workflow, which must be in the namespace "team".
+// storedText returns the files of a search and the history of its last workflow, which must be in
+// the namespace "team".
 func storedText(t *testing.T, server, checkpoint string) string {
 	c, err := client.Dial(client.Options{HostPort: server, Namespace: "team", Logger: quiet{}})
 	if err != nil {
@@ -245,7 +247,8 @@ func storedText(t *testing.T, server, checkpoint string) string {
 	return text.String()
 }
 
-// quotingServer accepts GetSystemInfo and one more method. It refuses other requests, and quotes the API key.
+// quotingServer accepts GetSystemInfo and one more method. It refuses other requests, and quotes
+// the API key.
 type quotingServer struct{ accepted string }
 
 func (q quotingServer) handle(_ any, stream grpc.ServerStream) error {
@@ -255,7 +258,8 @@ func (q quotingServer) handle(_ any, stream grpc.ServerStream) error {
 	return status.Errorf(codes.InvalidArgument, "refused %q", metadata.ValueFromIncomingContext(stream.Context(), "authorization"))
 }
 
-// TestQuotedKey checks that no error shows the API key, whether the server quotes it while connecting or later.
+// TestQuotedKey checks that no error shows the API key, whether the server quotes it while
+// connecting or later.
 func TestQuotedKey(t *testing.T) {
 	settings{"API_KEY": secret, "TLS": "false"}.apply(t)
 	for _, accepted := range []string{"/Nothing", "/DescribeTaskQueue"} {
@@ -280,7 +284,8 @@ func TestQuotedKey(t *testing.T) {
 	}
 }
 
-// TestRequestTimesOut checks that TLS is not blamed if the connection works, and a later request gets no answer in time.
+// TestRequestTimesOut checks that TLS is not blamed if the connection works, and a later request
+// gets no answer in time.
 func TestRequestTimesOut(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

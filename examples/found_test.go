@@ -1,5 +1,6 @@
-// Package examples tests libraries against their specs. Each test fails, because it finds a public bug: see the
-// comment at its top. This test checks that they do, and that they accept the releases with a fix.
+// Package examples tests libraries against their specs. Each test fails, because it finds a public
+// bug: see the comment at its top. This test checks that they do, and that they accept the releases
+// with a fix.
 package examples
 
 import (

@@ -22,7 +22,8 @@ func TestClassicFixes(t *testing.T) {
 	}
 }
 
-// TestSameValueAgain checks that an earlier packet with the same value does not count as the arrival of a later one.
+// TestSameValueAgain checks that an earlier packet with the same value does not count as the
+// arrival of a later one.
 func TestSameValueAgain(t *testing.T) {
 	everyPacketMayBeLost := model.Selection{Set: map[string]any{"values": 1, "fairness": "weak"}}
 	if r := modeltest.Search(t, alternatingbit.Definition, everyPacketMayBeLost, "Arrives"); !r.Has(result.Failed) {
@@ -30,8 +31,8 @@ func TestSameValueAgain(t *testing.T) {
 	}
 }
 
-// TestRingCounts compares the numbers of states with those of SPIN 6.5.2 for the same algorithm with
-// the same steps, without partial-order reduction. SPIN also counts a state before the first
+// TestRingCounts compares the numbers of states with those of SPIN 6.5.2 for the same algorithm
+// with the same steps, without partial-order reduction. SPIN also counts a state before the first
 // process exists.
 func TestRingCounts(t *testing.T) {
 	for _, c := range testenv.Sample(3, []struct {

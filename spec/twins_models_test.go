@@ -38,8 +38,9 @@ type paxosState struct {
 	msgs messages
 }
 
-// TestTLC counts the states of the published scenario of Paxos commit. TLC generates a state again for every
-// combination of ballots and majorities for which Decide finds a decision, so the test counts these too.
+// TestTLC counts the states of the published scenario of Paxos commit. TLC generates a state again
+// for every combination of ballots and majorities for which Decide finds a decision, so the test
+// counts these too.
 func TestTLC(t *testing.T) {
 	if testenv.Short() {
 		t.Skip("large")

@@ -7,7 +7,8 @@ import (
 	"mc/modeltest"
 )
 
-// TestSpecs looks for errors in the code of the specs. Without MC_LONG=1, it takes some of the small ones.
+// TestSpecs looks for errors in the code of the specs. Without MC_LONG=1, it takes some of the
+// small ones.
 func TestSpecs(t *testing.T) {
 	for _, e := range testenv.Sample(3, All) {
 		if e.Bugs == nil || !testenv.Short() {

@@ -1,4 +1,5 @@
-// Package etcd checks traces of etcd under failures, which come with the linearizability checker Porcupine.
+// Package etcd checks traces of etcd under failures, which come with the linearizability checker
+// Porcupine.
 package etcd
 
 import (

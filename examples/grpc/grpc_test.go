@@ -1,5 +1,5 @@
-// Package grpc finds grpc/grpc-go#5458 in v1.47.0: if one connection of a channel is idle and the others have
-// failed, the state of the channel should be idle.
+// Package grpc finds grpc/grpc-go#5458 in v1.47.0: if one connection of a channel is idle and the
+// others have failed, the state of the channel should be idle.
 package grpc
 
 import (

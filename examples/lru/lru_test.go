@@ -1,5 +1,6 @@
-// Package lru finds hashicorp/golang-lru#189 in v2.0.7: if a value takes the place of an expired one, the function
-// for evicted values is not called for the old one. So what it holds is never released.
+// Package lru finds hashicorp/golang-lru#189 in v2.0.7: if a value takes the place of an expired
+// one, the function for evicted values is not called for the old one. So what it holds is never
+// released.
 package lru
 
 import (
@@ -16,7 +17,8 @@ const keys = 2
 
 type Key uint8
 
-// State is a cache of files. A file is opened if the cache does not have it, and closed when it is evicted.
+// State is a cache of files. A file is opened if the cache does not have it, and closed when it is
+// evicted.
 type State struct {
 	Fresh model.Seq[Key, [keys]Key] // keys of the files that have not expired, oldest first
 	Lost  int8                      // files that are open, but not in the cache

@@ -1,5 +1,5 @@
-// Package radix finds hashicorp/go-immutable-radix#107 in v2.1.0: a transaction that inserts a key and then deletes
-// its prefix does not wake those who watch another key with this prefix.
+// Package radix finds hashicorp/go-immutable-radix#107 in v2.1.0: a transaction that inserts a key
+// and then deletes its prefix does not wake those who watch another key with this prefix.
 package radix
 
 import (

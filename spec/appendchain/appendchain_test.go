@@ -20,8 +20,8 @@ var (
 	}
 )
 
-// TestCures checks what docs/bugs.md says about the fixes of findings 22, 24 and 27. TestNoRegression checks that
-// --fix complete holds.
+// TestCures checks what docs/bugs.md says about the fixes of findings 22, 24 and 27.
+// TestNoRegression checks that --fix complete holds.
 func TestCures(t *testing.T) {
 	oneElection := names{"one-election"}
 	noLeadingF := set{"f-may-lead": false, "late-requests": false}

@@ -36,7 +36,8 @@ func picture(p *story.Picture, s *State) {
 	}
 }
 
-// styleOf returns the style of a server's entry. A committed entry is wrong if it has no copy, or a leader lacks it.
+// styleOf returns the style of a server's entry. A committed entry is wrong if it has no copy, or a
+// leader lacks it.
 func styleOf(s *State, server Server, i Index) story.Style {
 	if i > server.CommitIndex {
 		return story.Solid

@@ -11,12 +11,14 @@ import (
 	"mc/traces"
 )
 
-// RATIS-2145 in short. A Raft leader's appender sends log entries to a follower, in AppendEntries requests. It keeps each
-// request in pendingRequests until the reply arrives. While that map is full, no entries are sent. Its capacity here is 1.
+// RATIS-2145 in short. A Raft leader's appender sends log entries to a follower, in AppendEntries
+// requests. It keeps each request in pendingRequests until the reply arrives. While that map is
+// full, no entries are sent. Its capacity here is 1.
 //
-// The follower replies when its log worker has flushed the entry to disk. A second bug, RATIS-2116, can put that flush
-// off until the next entry arrives. The request then times out, but stays in pendingRequests, so no next entry is sent.
-// The fix lets entries flow again. It leaves RATIS-2116, so the very last entry can still wait for its flush.
+// The follower replies when its log worker has flushed the entry to disk. A second bug, RATIS-2116,
+// can put that flush off until the next entry arrives. The request then times out, but stays in
+// pendingRequests, so no next entry is sent. The fix lets entries flow again. It leaves RATIS-2116,
+// so the very last entry can still wait for its flush.
 
 const lastIndex = 3 // the last entry of the leader's log
 
@@ -49,7 +51,8 @@ func (s *State) takeFollowerSnapshot() {
 	story.Say(s, "follower", "takes a snapshot and queues a PurgeLog")
 }
 
-// runTask runs the log worker's next task. A WriteLog leaves the flush to the next task, if there is one.
+// runTask runs the log worker's next task. A WriteLog leaves the flush to the next task, if there
+// is one.
 func (s *State) runTask() {
 	if s.PurgeLogAfter == s.LastWritten { // the PurgeLog is next, and it never flushes (RATIS-2116)
 		s.PurgeLogAfter = 0
@@ -77,7 +80,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	return &model.Spec[State]{
 		Init: []State{{LastAccepted: 1, LastWritten: 1, FlushIndex: 1}},
-		// An action has a name, a condition and an effect. Weak fairness means: if it stays possible, it is taken.
+		// An action has a name, a condition and an effect. Weak fairness means: if it stays
+		// possible, it is taken.
 		Actions: []model.Action[State]{
 			model.Act("SendLog", (*State).canAppendLog, (*State).appendLog).Fair(model.Weak),
 			model.Act("RecvLogReply", (*State).hasReply, (*State).onNext).Fair(model.Weak),
@@ -85,7 +89,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("WorkerStep", (*State).hasTask, (*State).runTask).Fair(model.Weak),
 			model.Act("RequestTimeout", (*State).timerRuns, timeoutAppendRequest).Fair(model.Weak),
 		},
-		// The follower must eventually receive all entries. After the counterexample, it never receives entry 3.
+		// The follower must eventually receive all entries. After the counterexample, it never
+		// receives entry 3.
 		Properties: []model.Property[State]{
 			model.Eventually("FollowerCatchesUp", func(s *State) bool { return s.LastAccepted == lastIndex }),
 		},
@@ -93,8 +98,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// This short spec explains RATIS-2145 and its fix. It proves nothing about the real system: the evidence is the full
-// spec of this package, whose counterexample is reproduced on real servers.
+// This short spec explains RATIS-2145 and its fix. It proves nothing about the real system: the
+// evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
 		m, err := model.Define("append-window", "RATIS-2145 in short", build).Machine(model.Selection{Fix: []string{fix}})

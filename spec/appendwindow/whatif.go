@@ -5,8 +5,8 @@ import (
 	"mc/model/story"
 )
 
-// whatIf holds the settings that the report's trigger does not need. With their defaults, a request has one entry and
-// arrives before its timeout, and neither the leader nor the log worker stops.
+// whatIf holds the settings that the report's trigger does not need. With their defaults, a request
+// has one entry and arrives before its timeout, and neither the leader nor the log worker stops.
 type whatIf struct {
 	batch                        Index
 	mostEarlyTimeouts            uint8
@@ -44,14 +44,16 @@ func (w *whatIf) actions() []model.Action[State] {
 	}
 }
 
-// electionTimesOut reports whether the follower hears nothing more from its leader, and has no outstanding operation.
+// electionTimesOut reports whether the follower hears nothing more from its leader, and has no
+// outstanding operation.
 func (s *State) electionTimesOut() bool {
 	silent := !s.LeaderAlive && s.Requests.Empty() && s.OldRequests.Empty() &&
 		s.Heartbeat.Phase != Sent && s.Notification.Phase != Sent
 	return silent && !s.Candidate && !s.hasOutstandingOp()
 }
 
-// hasOutstandingOp models FollowerState.outstandingOp, which counts the requests that wait for a flush.
+// hasOutstandingOp models FollowerState.outstandingOp, which counts the requests that wait for a
+// flush.
 func (s *State) hasOutstandingOp() bool { return s.UnsentReplies.Any(s.awaitsFlush) }
 
 // changeToCandidate models FollowerState.run after the election timeout.

@@ -11,13 +11,15 @@ import (
 	"mc/traces"
 )
 
-// HDDS-17430 in short. A datanode stores blocks of data in containers. It belongs to a pipeline, a group of datanodes
-// that share a Raft log. A client commits a block with a PutBlock entry in that log. The index of a container's last
-// PutBlock is its block commit sequence ID (BCSID), which the datanode keeps in memory, in container2BCSIDMap.
+// HDDS-17430 in short. A datanode stores blocks of data in containers. It belongs to a pipeline, a
+// group of datanodes that share a Raft log. A client commits a block with a PutBlock entry in that
+// log. The index of a container's last PutBlock is its block commit sequence ID (BCSID), which the
+// datanode keeps in memory, in container2BCSIDMap.
 //
-// After a crash, the datanode loads that map from its last snapshot, and replays the later log entries. But a client's
-// data stream creates its container without a log entry. So the replay never adds that container to the map.
-// A PutBlock throws if the map lacks its container, and the datanode then gives up its pipeline.
+// After a crash, the datanode loads that map from its last snapshot, and replays the later log
+// entries. But a client's data stream creates its container without a log entry. So the replay
+// never adds that container to the map. A PutBlock throws if the map lacks its container, and the
+// datanode then gives up its pipeline.
 
 type State struct {
 	OnDisk        bool  // the container c1 exists
@@ -86,8 +88,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// This short spec explains HDDS-17430 and its fix. It proves nothing about the real system: the evidence is the full
-// spec of this package, whose counterexample is reproduced on real servers.
+// This short spec explains HDDS-17430 and its fix. It proves nothing about the real system: the
+// evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
 		m, err := model.Define("bcsid-map", "HDDS-17430 in short", build).Machine(model.Selection{Fix: []string{fix}})

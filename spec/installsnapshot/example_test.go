@@ -11,13 +11,15 @@ import (
 	"mc/traces"
 )
 
-// HDDS-17573 in short. A Raft leader sends its log entries to the follower F, in AppendEntries requests. If it has purged
-// (deleted) the entry that F needs, it sends an install notification instead. F's Ozone Manager (OM) then downloads a
-// checkpoint of the leader's database. The installation stays in progress, and F rejects all requests, even after OM has
-// finished. Only a further notification ends it.
+// HDDS-17573 in short. A Raft leader sends its log entries to the follower F, in AppendEntries
+// requests. If it has purged (deleted) the entry that F needs, it sends an install notification
+// instead. F's Ozone Manager (OM) then downloads a checkpoint of the leader's database. The
+// installation stays in progress, and F rejects all requests, even after OM has finished. Only a
+// further notification ends it.
 //
-// But on a slow disk, entries that F has accepted earlier can reach its log during the installation. F then asks for a
-// later entry, which the leader still has. So the leader sends no further notification, and F rejects requests forever.
+// But on a slow disk, entries that F has accepted earlier can reach its log during the
+// installation. F then asks for a later entry, which the leader still has. So the leader sends no
+// further notification, and F rejects requests forever.
 
 const lastIndex = 5 // the last entry of the leader's log
 
@@ -47,7 +49,8 @@ func (s *State) notifyInstallSnapshot() {
 	}
 }
 
-// reloadStateMachine ends the installation. F continues after the checkpoint, which has all entries.
+// reloadStateMachine ends the installation. F continues after the checkpoint, which has all
+// entries.
 func (s *State) reloadStateMachine() {
 	s.InProgress, s.Finished, s.LogEnd, s.NextIndex = false, false, lastIndex, lastIndex+1
 }
@@ -87,7 +90,8 @@ func build(c *model.Config) *model.Spec[State] {
 	idle := func(s *State) bool { return !s.InProgress }
 	return &model.Spec[State]{
 		Init: []State{{Leader: 1, FirstIndex: 1, NextIndex: 2, LogEnd: 1}},
-		// An action has a name, a condition and an effect. Weak fairness means: if it stays possible, it is taken.
+		// An action has a name, a condition and an effect. Weak fairness means: if it stays
+		// possible, it is taken.
 		Actions: []model.Action[State]{
 			model.Act("SendEntry", (*State).hasEntryToSend, appendEntries).Fair(model.Weak),
 			model.Act("TransferLeadership", func(s *State) bool { return s.Leader == 1 }, (*State).changeToLeader),
@@ -96,14 +100,15 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("CompleteFuture", installing, (*State).completeFuture).Fair(model.Weak),
 			model.Act("SendHeartbeat", installing, reject).Fair(model.Weak), // a request without entries
 		},
-		// A finished installation must eventually end. The counterexample stays in its last state forever.
+		// A finished installation must eventually end. The counterexample stays in its last state
+		// forever.
 		Properties:      []model.Property[State]{model.LeadsTo("FinishedInstallIsUsed", func(s *State) bool { return s.Finished }, idle)},
 		IgnoreDeadlocks: true, // it is no error if nothing is left to do
 	}
 }
 
-// This short spec explains HDDS-17573 and its fix. It proves nothing about the real system: the evidence is the full
-// spec of this package, whose counterexample is reproduced on real servers.
+// This short spec explains HDDS-17573 and its fix. It proves nothing about the real system: the
+// evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
 		m, err := model.Define("install-snapshot", "HDDS-17573 in short", build).Machine(model.Selection{Fix: []string{fix}})

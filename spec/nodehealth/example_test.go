@@ -11,13 +11,15 @@ import (
 	"mc/traces"
 )
 
-// HDDS-17067 in short. SCM, which manages an Ozone cluster, records which datanode has which replicas of the data.
-// A periodic check marks a datanode STALE after one interval without heartbeats, and DEAD after a longer one. Only the
-// change to DEAD makes DeadNodeHandler remove its records. A datanode that restarts registers, which adds them again.
+// HDDS-17067 in short. SCM, which manages an Ozone cluster, records which datanode has which
+// replicas of the data. A periodic check marks a datanode STALE after one interval without
+// heartbeats, and DEAD after a longer one. Only the change to DEAD makes DeadNodeHandler remove its
+// records. A datanode that restarts registers, which adds them again.
 //
-// But registering does not count as a heartbeat, and the handler does not look at the datanode again. So the records of
-// a stopped datanode can stay forever, and a running datanode can lose its records. The full spec also has the report's
-// remaining race: a STALE datanode registers, and is marked DEAD just before its first heartbeat.
+// But registering does not count as a heartbeat, and the handler does not look at the datanode
+// again. So the records of a stopped datanode can stay forever, and a running datanode can lose its
+// records. The full spec also has the report's remaining race: a STALE datanode registers, and is
+// marked DEAD just before its first heartbeat.
 
 type Health uint8
 
@@ -39,7 +41,8 @@ type State struct {
 
 func (s *State) checkDue() bool { return s.Health != s.HeartbeatAge }
 
-// canTick reports whether the next interval can pass without a heartbeat. That takes minutes, so a due check runs first.
+// canTick reports whether the next interval can pass without a heartbeat. That takes minutes, so a
+// due check runs first.
 func (s *State) canTick() bool { return !s.Up && s.HeartbeatAge < Dead && !s.checkDue() }
 
 func (s *State) sendHeartbeat() {
@@ -99,13 +102,15 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("Heartbeat", up, (*State).sendHeartbeat),
 		},
 		Properties: []model.Property[State]{
-			// If a stopped, DEAD datanode has records, some work must be left that will remove them.
+			// If a stopped, DEAD datanode has records, some work must be left that will remove
+			// them.
 			model.Always("NoStrandedReplicaOnDeadNode", func(s *State) bool {
 				stranded := !s.Up && s.Health == Dead && s.Replicas && !s.DeadNodeEvent && !s.checkDue()
 				return !stranded
 			}),
-			// No step from s to t may erase the records of a datanode that a check has found alive again. Until that check, a
-			// datanode that is back still counts as DEAD, and can lose its records even with the patch (HDDS-17067.4).
+			// No step from s to t may erase the records of a datanode that a check has found alive
+			// again. Until that check, a datanode that is back still counts as DEAD, and can lose
+			// its records even with the patch (HDDS-17067.4).
 			model.EveryStep("NoEraseOutsideCheckWindow", func(s, t *State) bool {
 				erases := s.Up && s.Replicas && !t.Replicas
 				return !erases || s.Health == Dead
@@ -115,8 +120,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// This short spec explains HDDS-17067 and its fix. It proves nothing about the real system: the evidence is the full
-// spec of this package, whose counterexample is reproduced on real servers.
+// This short spec explains HDDS-17067 and its fix. It proves nothing about the real system: the
+// evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
 		m, err := model.Define("node-health", "HDDS-17067 in short", build).Machine(model.Selection{Fix: []string{fix}})

@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// History records what has happened to a datanode. Ozone has no such data, and no step depends on it. The properties
-// need it, because a record may rightly be missing: the datanode was gone, and has not reported the replica since.
+// History records what has happened to a datanode. Ozone has no such data, and no step depends on
+// it. The properties need it, because a record may rightly be missing: the datanode was gone, and
+// has not reported the replica since.
 type History struct {
 	Registered  bool       // it is up, and has registered since it returned
 	Accepted    bool       // it is up, and the server has accepted a registration or a heartbeat since it returned
@@ -20,7 +21,8 @@ type History struct {
 	Window      Window     // only with the setting measure-windows
 }
 
-// Erasure is the removal of the record of a replica on a datanode that is back. The zero value is none.
+// Erasure is the removal of the record of a replica on a datanode that is back. The zero value is
+// none.
 type Erasure struct {
 	Cause    Cause    // why the server removed it
 	Observed Observed // zero for a DB snapshot
@@ -49,7 +51,8 @@ func (c Cause) String() string {
 	return [...]string{"-", "died", "died after registering", "operational state", "late report", "DB snapshot"}[c]
 }
 
-// Observed is what DeadNodeHandler could have seen of a datanode when it began to remove its records.
+// Observed is what DeadNodeHandler could have seen of a datanode when it began to remove its
+// records.
 type Observed uint8
 
 // The observations.
@@ -84,21 +87,23 @@ func (h *History) heartbeatAccepted(next Request) {
 	h.Back = h.Back || !h.Registered && next == Heartbeat
 }
 
-// reportTaken counts a report as applied if the server has its replicas already. So a fix may skip such a report.
+// reportTaken counts a report as applied if the server has its replicas already. So a fix may skip
+// such a report.
 func (d *DN) reportTaken(report Report) {
 	if d.Replicas.Contains(report.Of) {
 		d.History.Back = d.History.Accepted
 	}
 }
 
-// inOrderedMaintenance reports whether the datanode is in a maintenance that an operator wants. No other maintenance
-// excuses the records of a DEAD datanode.
+// inOrderedMaintenance reports whether the datanode is in a maintenance that an operator wants. No
+// other maintenance excuses the records of a DEAD datanode.
 func (d *DN) inOrderedMaintenance() bool { return d.InMaintenance && d.History.Ordered }
 
 // inEndedMaintenance reports whether the datanode is in a maintenance that no operator wants.
 func (d *DN) inEndedMaintenance() bool { return d.InMaintenance && !d.History.Ordered }
 
-// isBack reports whether the datanode is Back, or waits for no report because a fix has not queued one.
+// isBack reports whether the datanode is Back, or waits for no report because a fix has not queued
+// one.
 func (d *DN) isBack() bool { return d.History.Back || d.settled() }
 
 // reportApplied updates the History after a report. before has the server's earlier records.
@@ -112,8 +117,9 @@ func (d *DN) reportApplied(before Containers) {
 	}
 }
 
-// watched returns an effect of DeadNodeHandler that also records in the History what it erases. endRemoval does the same.
-// So the properties see a removal wherever it is in the effect, even if a fix merges steps.
+// watched returns an effect of DeadNodeHandler that also records in the History what it erases.
+// endRemoval does the same. So the properties see a removal wherever it is in the effect, even if a
+// fix merges steps.
 func watched(effect func(*State)) func(*State) {
 	return func(s *State) {
 		effect(s)
@@ -129,13 +135,14 @@ func watchedEach(effect func(*State, Container)) func(*State, Container) {
 	}
 }
 
-// removalEnds records the last erasure of DeadNodeHandler. If it has begun the removal in this step, it observes the
-// datanode now.
+// removalEnds records the last erasure of DeadNodeHandler. If it has begun the removal in this
+// step, it observes the datanode now.
 func (r *rules) removalEnds(s *State) {
 	s.recordErasure(cmp.Or(s.Handler.Observed, r.observe(&s.DN[s.Handler.Node])))
 }
 
-// recordErasure attributes to DeadNodeHandler the records that its datanode has lost since the History last saw them.
+// recordErasure attributes to DeadNodeHandler the records that its datanode has lost since the
+// History last saw them.
 func (s *State) recordErasure(observed Observed) {
 	if observed == 0 { // the removal has not begun, or has ended
 		return
@@ -147,13 +154,14 @@ func (s *State) recordErasure(observed Observed) {
 	d.History.Records = d.Replicas
 }
 
-// newlyErased reports whether the datanode is back, and has lost records since the History last saw them.
+// newlyErased reports whether the datanode is back, and has lost records since the History last saw
+// them.
 func (d *DN) newlyErased() bool {
 	return d.isBack() && !d.Replicas.Contains(d.History.Records.Intersect(d.Disk))
 }
 
-// erasure returns how the server has removed records of a datanode that is back, even if another thread than
-// DeadNodeHandler has just done it.
+// erasure returns how the server has removed records of a datanode that is back, even if another
+// thread than DeadNodeHandler has just done it.
 func (r *rules) erasure(d *DN) Erasure {
 	cause := DiedBeforeReturn
 	if d.History.Registered && !d.History.Contact {

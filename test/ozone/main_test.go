@@ -27,9 +27,11 @@ type reproduction struct {
 
 	// run fails the test unless the release behaves as mc predicts.
 	run func(t *testing.T, p program)
-	// verdict is what the table prints if run passes. The default is "yes"; a release with the fix has "no, fixed".
+	// verdict is what the table prints if run passes. The default is "yes"; a release with the fix
+	// has "no, fixed".
 	verdict string
-	// control differs from run in one step, and fails the test unless the system stays healthy. It may be nil.
+	// control differs from run in one step, and fails the test unless the system stays healthy. It
+	// may be nil.
 	control func(t *testing.T, p program)
 
 	times int  // how often both are run; 0 means 3
@@ -114,7 +116,8 @@ type outcome struct {
 	runs, reproduced, healthy int
 }
 
-// TestReproductions runs the selected reproductions and their controls, and counts the runs that pass.
+// TestReproductions runs the selected reproductions and their controls, and counts the runs that
+// pass.
 func TestReproductions(t *testing.T) {
 	start := time.Now()
 	for i, r := range selected {

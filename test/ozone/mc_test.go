@@ -42,8 +42,9 @@ func mc(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// counterexample returns the steps that mc check prints now for a property, as modeltest.Replay takes them. For
-// a lasso, steps[loop:] repeat forever; otherwise loop is -1. It ends the test if there is no trace.
+// counterexample returns the steps that mc check prints now for a property, as modeltest.Replay
+// takes them. For a lasso, steps[loop:] repeat forever; otherwise loop is -1. It ends the test if
+// there is no trace.
 func counterexample(t *testing.T, e *model.Definition, on model.Selection, property string) (steps []string, loop int) {
 	t.Helper()
 	args := []string{"check", e.Name, "--property", property}

@@ -11,7 +11,8 @@
 // send. The state of a leader includes its progress with each server: the next entry to send,
 // whether it waits for the answer to a probe, and the commit index that it has sent.
 //
-// The tests in the folder above take the steps of the spec on servers of the library, and compare the states.
+// The tests in the folder above take the steps of the spec on servers of the library, and compare
+// the states.
 //
 // A step of the spec is an input and everything that an application does until
 // RawNode.HasReady is false: it writes to disk, sends messages, and applies committed entries.

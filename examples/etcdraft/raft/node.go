@@ -91,8 +91,9 @@ type Server struct {
 	Snapshot Index   // entries up to this one are no longer in the log, but in a snapshot
 }
 
-// Progress is what a leader knows about the log of a server. The leader is in one of three modes. It probes for the
-// point where the logs agree, one message at a time, or replicates, or waits until a snapshot is installed.
+// Progress is what a leader knows about the log of a server. The leader is in one of three modes.
+// It probes for the point where the logs agree, one message at a time, or replicates, or waits
+// until a snapshot is installed.
 type Progress struct {
 	Match      Index // the last entry that both logs are known to share
 	Next       Index // the next entry to send
@@ -111,8 +112,8 @@ type Change struct {
 	Remove bool
 }
 
-// node is a server while it handles one input. Its methods are those of the library's type raft, and have
-// their names.
+// node is a server while it handles one input. Its methods are those of the library's type raft,
+// and have their names.
 type node struct {
 	*Server
 	id       ID
@@ -131,8 +132,9 @@ func (r *node) send(m Message) {
 	r.outbox.Push(m)
 }
 
-// reset enters a term, which may be the current one. The server forgets the leader, a pending membership change, the
-// votes that it has received and the progress of others. Its own vote lasts as long as the term.
+// reset enters a term, which may be the current one. The server forgets the leader, a pending
+// membership change, the votes that it has received and the progress of others. Its own vote lasts
+// as long as the term.
 func (r *node) reset(term Term) {
 	if r.Term != term {
 		r.Term, r.Vote = term, None
@@ -149,8 +151,8 @@ func (r *node) becomeFollower(term Term, lead ID) {
 	r.Lead, r.Role = lead, Follower
 }
 
-// campaign starts an election in the next term. The server sends its own vote to itself, as the library does. The
-// caller checks that it is promotable.
+// campaign starts an election in the next term. The server sends its own vote to itself, as the
+// library does. The caller checks that it is promotable.
 func (r *node) campaign() {
 	r.reset(r.Term + 1)
 	r.Vote, r.Role = r.id, Candidate
@@ -167,8 +169,9 @@ func (r *node) campaign() {
 // promotable reports whether the server may become a leader.
 func (r *node) promotable() bool { return r.Role != Leader && r.Voters.Has(r.id) }
 
-// becomeLeader makes the server the leader of its term, and appends an empty entry. It does not know yet how far the
-// logs of the others match its own, so it guesses that each needs the entry after its last one.
+// becomeLeader makes the server the leader of its term, and appends an empty entry. It does not
+// know yet how far the logs of the others match its own, so it guesses that each needs the entry
+// after its last one.
 func (r *node) becomeLeader() {
 	r.reset(r.Term)
 	r.Lead, r.Role = r.id, Leader
@@ -207,8 +210,8 @@ func (r *node) proposeChange(id ID, remove bool) Change {
 	return Change{Index: r.log.last(), Term: r.Term, Server: id, Remove: remove}
 }
 
-// applyConfChange adds or removes a voter. A leader that is still a voter then commits what the new majority has, or
-// else sends the entries that others lack.
+// applyConfChange adds or removes a voter. A leader that is still a voter then commits what the new
+// majority has, or else sends the entries that others lack.
 func (r *node) applyConfChange(c Change) {
 	switch {
 	case c.Remove:
@@ -217,8 +220,8 @@ func (r *node) applyConfChange(c Change) {
 	case !r.Voters.Has(c.Server):
 		r.Voters.Add(c.Server)
 		if r.Role == Leader {
-			// As in the library, the leader first tries to send its last entry (at least entry 1), and assumes that the
-			// new server is active.
+			// As in the library, the leader first tries to send its last entry (at least entry 1),
+			// and assumes that the new server is active.
 			r.progress[c.Server] = Progress{Next: max(r.log.last(), 1), Active: r.compacts}
 		}
 	}
@@ -237,8 +240,8 @@ func (r *node) applyConfChange(c Change) {
 	}
 }
 
-// maybeCommit commits the entries that a majority has, if the last one is of this term. It reports whether the commit
-// index has risen.
+// maybeCommit commits the entries that a majority has, if the last one is of this term. It reports
+// whether the commit index has risen.
 func (r *node) maybeCommit() bool {
 	var match [maxServers]Index
 	n := 0
@@ -257,8 +260,8 @@ func (r *node) maybeCommit() bool {
 	return true
 }
 
-// bcastAppend sends each other voter the entries that it needs next. If there are none, the message carries only the
-// commit index.
+// bcastAppend sends each other voter the entries that it needs next. If there are none, the message
+// carries only the commit index.
 func (r *node) bcastAppend() {
 	for id := range r.Voters.All() {
 		if id != r.id {
@@ -271,7 +274,8 @@ func (r *node) bcastAppend() {
 func (r *node) bcastHeartbeat() {
 	for id := range r.Voters.All() {
 		if id != r.id {
-			// The logs are known to agree only up to Match, so the receiver must not commit beyond it.
+			// The logs are known to agree only up to Match, so the receiver must not commit beyond
+			// it.
 			pr := &r.progress[id]
 			pr.SentCommit = min(pr.Match, r.Commit)
 			r.send(Message{Type: MsgHeartbeat, To: id, Commit: pr.SentCommit})
@@ -285,8 +289,9 @@ const (
 	onlyWithEntries = false
 )
 
-// maybeSendAppend sends a server the entries from its Progress.Next on, or a snapshot if they are no longer in the
-// log. It sends nothing while it waits for an answer of the server. It reports whether it has sent a message.
+// maybeSendAppend sends a server the entries from its Progress.Next on, or a snapshot if they are
+// no longer in the log. It sends nothing while it waits for an answer of the server. It reports
+// whether it has sent a message.
 func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 	pr := &r.progress[to]
 	count := r.log.last() + 1 - pr.Next
@@ -313,8 +318,8 @@ func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 	return true
 }
 
-// maybeSendSnapshot sends a snapshot to a server whose next entry is no longer in the log. It does so only if the
-// server has answered before, and reports whether it has sent one.
+// maybeSendSnapshot sends a snapshot to a server whose next entry is no longer in the log. It does
+// so only if the server has answered before, and reports whether it has sent one.
 func (r *node) maybeSendSnapshot(to ID) bool {
 	pr := &r.progress[to]
 	if !pr.Active {
@@ -331,8 +336,9 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 
 // findConflictByTerm returns the last entry up to i with a term of at most t, and its term.
 //
-// Of the entries that a snapshot has replaced, a server knows only the term of the last one, r.Snapshot. If the search
-// goes further back, it stops at the entry just before that one, and returns the term 0 for unknown.
+// Of the entries that a snapshot has replaced, a server knows only the term of the last one,
+// r.Snapshot. If the search goes further back, it stops at the entry just before that one, and
+// returns the term 0 for unknown.
 func (r *node) findConflictByTerm(i Index, t Term) (Index, Term) {
 	i, t = r.log.findConflictByTerm(i, t)
 	if i < r.Snapshot {
@@ -341,8 +347,9 @@ func (r *node) findConflictByTerm(i Index, t Term) (Index, Term) {
 	return i, t
 }
 
-// step handles a message. A later term makes the server a follower first, and a message of an earlier term is ignored.
-// For a MsgApp or MsgSnap, entries is the sender's log up to the last entry in the message.
+// step handles a message. A later term makes the server a follower first, and a message of an
+// earlier term is ignored. For a MsgApp or MsgSnap, entries is the sender's log up to the last
+// entry in the message.
 func (r *node) step(m Message, entries Log) {
 	switch {
 	case m.Term > r.Term:
@@ -378,10 +385,11 @@ func (r *node) step(m Message, entries Log) {
 	}
 }
 
-// handleVote grants the vote if the server is free to vote, and the candidate's log is at least as up to date as
-// its own.
+// handleVote grants the vote if the server is free to vote, and the candidate's log is at least as
+// up to date as its own.
 func (r *node) handleVote(m Message) {
-	// The server may repeat its vote. It casts a new one only if it has not voted and knows no leader of this term.
+	// The server may repeat its vote. It casts a new one only if it has not voted and knows no
+	// leader of this term.
 	free := r.Vote == m.From || r.Vote == None && r.Lead == None
 	last := r.log.last()
 	upToDate := m.LogTerm > r.log.term(last) || m.LogTerm == r.log.term(last) && m.Index >= last
@@ -392,8 +400,8 @@ func (r *node) handleVote(m Message) {
 	}
 }
 
-// poll counts the first answer of a server to this candidate. It becomes the leader with the votes of a majority, and
-// a follower when it can no longer get them.
+// poll counts the first answer of a server to this candidate. It becomes the leader with the votes
+// of a majority, and a follower when it can no longer get them.
 func (r *node) poll(from ID, granted bool) {
 	if !r.Granted.Has(from) && !r.Rejected.Has(from) {
 		if granted {
@@ -412,22 +420,23 @@ func (r *node) poll(from ID, granted bool) {
 	}
 }
 
-// handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise it rejects the
-// message with a hint.
+// handleAppendEntries appends the entries of a MsgApp if the log has the one before them. Otherwise
+// it rejects the message with a hint.
 func (r *node) handleAppendEntries(m Message, entries Log) {
 	if m.Index < r.Commit { // an old message: ask for what follows the committed entries
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: r.Commit})
 		return
 	}
 	if m.Index > r.log.last() || r.log.term(m.Index) != m.LogTerm {
-		// The hint is the last entry that may match, which saves the leader from stepping back one entry at a time.
+		// The hint is the last entry that may match, which saves the leader from stepping back one
+		// entry at a time.
 		hint, term := r.findConflictByTerm(min(m.Index, r.log.last()), m.LogTerm)
 		r.send(Message{Type: MsgAppResp, To: m.From, Index: m.Index, Reject: true, RejectHint: hint, LogTerm: term})
 		return
 	}
 	last := m.Index + m.Entries
-	// The two logs are equal up to the index agreed, which is at least m.Index by the test above. Replace only what
-	// follows it, so that a repeated message removes nothing.
+	// The two logs are equal up to the index agreed, which is at least m.Index by the test above.
+	// Replace only what follows it, so that a repeated message removes nothing.
 	agreed := max(r.log.agreed(entries), m.Index)
 	if agreed < last {
 		if agreed < r.Commit {
@@ -439,9 +448,9 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 	r.send(Message{Type: MsgAppResp, To: m.From, Index: last})
 }
 
-// handleSnapshot handles a leader's snapshot, which stands for the given entries and ends with entry m.Index of term
-// m.LogTerm. If the log already has that entry, the node only commits it. Otherwise the snapshot replaces the whole
-// log. The node replies with its commit index.
+// handleSnapshot handles a leader's snapshot, which stands for the given entries and ends with
+// entry m.Index of term m.LogTerm. If the log already has that entry, the node only commits it.
+// Otherwise the snapshot replaces the whole log. The node replies with its commit index.
 func (r *node) handleSnapshot(m Message, entries Log) {
 	if m.Index > r.Commit { // otherwise the snapshot has nothing new
 		if r.log.term(m.Index) != m.LogTerm {
@@ -479,7 +488,8 @@ func (r *node) stepLeader(m Message) {
 	case m.Type == MsgAppResp && m.Reject:
 		hint := m.RejectHint
 		if m.LogTerm > 0 {
-			// The follower's entry at hint has the term LogTerm, so entries of later terms cannot match.
+			// The follower's entry at hint has the term LogTerm, so entries of later terms cannot
+			// match.
 			hint, _ = r.findConflictByTerm(hint, m.LogTerm)
 		}
 		if pr.maybeDecrTo(m.Index, hint) {
@@ -511,8 +521,8 @@ func (r *node) acknowledged(from ID, i Index) {
 	if r.maybeCommit() {
 		r.bcastAppend()
 	} else if from != r.id && r.Commit > pr.SentCommit && pr.SentCommit < pr.Next-1 {
-		// The server was sent entries beyond the commit index that it knows, and more is committed by now. Send it the
-		// new commit index, even without entries.
+		// The server was sent entries beyond the commit index that it knows, and more is committed
+		// by now. Send it the new commit index, even without entries.
 		r.maybeSendAppend(from, sendIfEmpty)
 	}
 	if from != r.id {
@@ -521,8 +531,9 @@ func (r *node) acknowledged(from ID, i Index) {
 	}
 }
 
-// maybeDecrTo lowers Next after a server has rejected the message whose previous entry is rejected. hint is the last
-// entry that may match. It reports whether it has acted: it ignores a stale rejection.
+// maybeDecrTo lowers Next after a server has rejected the message whose previous entry is rejected.
+// hint is the last entry that may match. It reports whether it has acted: it ignores a stale
+// rejection.
 func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 	if pr.Replicate {
 		if rejected <= pr.Match { // acknowledged since

@@ -38,8 +38,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 		model.Always("LogMatching", pairs(logsMatch)).
 			Doc("logs with an entry of the same index and term are equal up to there"),
 		model.Always("LeaderCompleteness", pairs(func(s *State, a, leader int) bool {
-			// What a has committed was committed in its term or before, so a leader of that term or a later one must
-			// have it.
+			// What a has committed was committed in its term or before, so a leader of that term or
+			// a later one must have it.
 			return s.Server[leader].Role != Leader || s.Server[leader].Term < s.Server[a].Term ||
 				log(s, leader).agreed(log(s, a)) >= s.Server[a].Commit
 		})).Doc("a committed entry is in the logs of all leaders of later terms"),
@@ -56,8 +56,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 }
 
-// committedAfterOtherLeader reports whether a server is a leader that has committed an entry of its own term, in a log
-// whose first entry is from another server.
+// committedAfterOtherLeader reports whether a server is a leader that has committed an entry of its
+// own term, in a log whose first entry is from another server.
 func (s *State) committedAfterOtherLeader(id ID) bool {
 	n, log := &s.Server[id], Log(s.Log[id][:])
 	if n.Role != Leader || n.Commit == 0 {
@@ -82,12 +82,14 @@ func (r *rules) optionalProperties() []model.Property[State] {
 	}
 }
 
-// logsMatch reports whether the logs of the servers a and b are equal up to each index where their terms match.
+// logsMatch reports whether the logs of the servers a and b are equal up to each index where their
+// terms match.
 func logsMatch(s *State, a, b int) bool {
 	l, m := Log(s.Log[a][:]), Log(s.Log[b][:])
 	agreed := l.agreed(m)
 	for t := 1; t < len(l); t++ {
-		// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond agreed.
+		// Both logs have the term t at the indices in (after, upTo]. None of these may lie beyond
+		// agreed.
 		after, upTo := max(l[t-1], m[t-1]), min(l[t], m[t])
 		if after < upTo && agreed < upTo {
 			return false

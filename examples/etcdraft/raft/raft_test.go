@@ -43,8 +43,8 @@ func TestRejectionIsNoDuplicate(t *testing.T) {
 	}
 }
 
-// TestScenarios checks that all properties hold with the fix. Five of them are the safety properties of Raft, from
-// figure 3 of the paper by Ongaro and Ousterhout.
+// TestScenarios checks that all properties hold with the fix. Five of them are the safety
+// properties of Raft, from figure 3 of the paper by Ongaro and Ousterhout.
 func TestScenarios(t *testing.T) {
 	for _, want := range []struct {
 		scenario            string
@@ -75,8 +75,8 @@ func TestSnapshotNeeded(t *testing.T) {
 	modeltest.Holds(t, Definition, model.Selection{Scenario: "snapshots"}, "SnapshotNeeded")
 }
 
-// TestTwoLeaders finds etcd-io/etcd#12133: without the fix, a term can have two leaders if a server starts an election
-// while it has to apply a membership change.
+// TestTwoLeaders finds etcd-io/etcd#12133: without the fix, a term can have two leaders if a server
+// starts an election while it has to apply a membership change.
 func TestTwoLeaders(t *testing.T) {
 	r := modeltest.Search(t, Definition, model.Selection{Scenario: "membership"}, "ElectionSafety")
 	if got := r.Results[0]; got.Verdict != result.Violated || got.Steps != 21 {

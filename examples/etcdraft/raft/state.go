@@ -47,8 +47,9 @@ type Packet struct {
 
 func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.To, p.Message) }
 
-// node returns the server with the given id as a node, whose methods change that server in s. The caller lets the node
-// handle one input, and then calls settle to send the resulting messages and apply committed entries.
+// node returns the server with the given id as a node, whose methods change that server in s. The
+// caller lets the node handle one input, and then calls settle to send the resulting messages and
+// apply committed entries.
 func (r *rules) node(s *State, id ID) node {
 	return node{
 		Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares],
@@ -56,10 +57,11 @@ func (r *rules) node(s *State, id ID) node {
 	}
 }
 
-// settle does what an application of the raft library does after each input, until the library has no more work for it
-// (RawNode.HasReady). In each round it writes the log and the vote to disk, sends the messages, applies the committed
-// entries, and hands the server its messages to itself (Advance). All of this is one step: a crash in between has the
-// same effect as a crash before the input and the loss of some messages.
+// settle does what an application of the raft library does after each input, until the library has
+// no more work for it (RawNode.HasReady). In each round it writes the log and the vote to disk,
+// sends the messages, applies the committed entries, and hands the server its messages to itself
+// (Advance). All of this is one step: a crash in between has the same effect as a crash before the
+// input and the loss of some messages.
 func (r *rules) settle(s *State, n *node) {
 	for {
 		toItself := r.sendAll(s, n)
@@ -70,8 +72,8 @@ func (r *rules) settle(s *State, n *node) {
 		for i := range toItself.Len() {
 			n.step(toItself.At(i), nil) // nil: these messages carry no entries
 		}
-		// Other entries have no effect in the spec, so applying them only moves the index. It stops before a membership
-		// change that is not applied yet.
+		// Other entries have no effect in the spec, so applying them only moves the index. It stops
+		// before a membership change that is not applied yet.
 		n.Applied = s.appliedUpTo(n, committed)
 		if n.outbox.Empty() && n.Commit == committed {
 			break
@@ -83,8 +85,8 @@ func (r *rules) settle(s *State, n *node) {
 	}
 }
 
-// sendAll empties the outbox of the server n. It puts the messages for other servers into the network, and returns the
-// messages that n has addressed to itself.
+// sendAll empties the outbox of the server n. It puts the messages for other servers into the
+// network, and returns the messages that n has addressed to itself.
 func (r *rules) sendAll(s *State, n *node) (own model.Seq[Message, [4]Message]) {
 	for i := range n.outbox.Len() {
 		m := n.outbox.At(i)
@@ -110,8 +112,9 @@ func (s *State) applyChanges(n *node, upTo Index) {
 	}
 }
 
-// appliedUpTo returns how far the applied index of n may advance towards upTo. It stops just before the first
-// membership change that n has not applied yet, because passing it would skip its effect on the members.
+// appliedUpTo returns how far the applied index of n may advance towards upTo. It stops just before
+// the first membership change that n has not applied yet, because passing it would skip its effect
+// on the members.
 func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	if change, ok := s.unapplied(n, upTo); ok {
 		return change.Index - 1
@@ -119,12 +122,12 @@ func (s *State) appliedUpTo(n *node, upTo Index) Index {
 	return upTo
 }
 
-// unapplied returns the first membership change in the log of n that n has not applied yet. It ignores the entries
-// after the index upTo.
+// unapplied returns the first membership change in the log of n that n has not applied yet. It
+// ignores the entries after the index upTo.
 func (s *State) unapplied(n *node, upTo Index) (Change, bool) {
 	for c := range s.Changes.All() {
-		// s.Changes lists the changes of all servers. An index and a term identify an entry, so c is in the log of n if
-		// the terms agree.
+		// s.Changes lists the changes of all servers. An index and a term identify an entry, so c
+		// is in the log of n if the terms agree.
 		if n.Applied < c.Index && c.Index <= upTo && n.log.term(c.Index) == c.Term {
 			return c, true
 		}
@@ -132,7 +135,8 @@ func (s *State) unapplied(n *node, upTo Index) (Change, bool) {
 	return Change{}, false
 }
 
-// send puts a message of n into the network. A MsgApp or MsgSnap carries the sender's log up to its last entry.
+// send puts a message of n into the network. A MsgApp or MsgSnap carries the sender's log up to its
+// last entry.
 func (r *rules) send(s *State, n *node, m *Message) {
 	p := Packet{Message: *m}
 	if m.Type == MsgApp || m.Type == MsgSnap {
@@ -142,10 +146,11 @@ func (r *rules) send(s *State, n *node, m *Message) {
 	s.Send(p, r.messages)
 }
 
-// Send puts a message into the network, unless it is already there. room is the capacity of the network: if it is full,
-// the new message is lost.
+// Send puts a message into the network, unless it is already there. room is the capacity of the
+// network: if it is full, the new message is lost.
 func (s *State) Send(p Packet, room int) {
-	// Log needs no comparison: a leader only appends to its log, so the sender, the term and the last entry determine it.
+	// Log needs no comparison: a leader only appends to its log, so the sender, the term and the
+	// last entry determine it.
 	if s.Network.Len() < room && !s.Network.Any(func(q Packet) bool { return q.Message == p.Message }) {
 		s.Network.Add(p)
 	}

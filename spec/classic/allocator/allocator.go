@@ -1,10 +1,10 @@
-// Package allocator is a resource allocator by Merz, from the examples of TLA+ (2004). Clients ask for
-// sets of resources and get them one by one. They must return them only when they have all that they
-// have asked for.
+// Package allocator is a resource allocator by Merz, from the examples of TLA+ (2004). Clients ask
+// for sets of resources and get them one by one. They must return them only when they have all that
+// they have asked for.
 //
 // The spec teaches what fairness cannot do. Without a schedule, two clients can each hold what the
-// other one needs, forever, even with strong fairness. With a schedule, a client gets no resource that
-// a client before it still needs. Then everybody is served, and weak fairness is enough.
+// other one needs, forever, even with strong fairness. With a schedule, a client gets no resource
+// that a client before it still needs. Then everybody is served, and weak fairness is enough.
 package allocator
 
 import "mc/model"
@@ -37,8 +37,8 @@ var Definition = model.Define("allocator", "an allocator of resources that serve
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")
 	resources := c.Int("resources", 2, 1, 4, "resources")
-	// Without a schedule, other clients can take the resources again and again, so a client needs strong fairness to be
-	// served.
+	// Without a schedule, other clients can take the resources again and again, so a client needs
+	// strong fairness to be served.
 	strength := model.Weak
 	if !scheduled {
 		strength = model.Strong
@@ -48,7 +48,8 @@ func build(c *model.Config) *model.Spec[State] {
 	what.Values = what.Values[1:] // without the empty set
 	orders := model.Values("order", model.Permutations[[clients]Client](who.Values...)...)
 
-	// hasPriority reports whether c is in the schedule, and no client before it needs one of the resources.
+	// hasPriority reports whether c is in the schedule, and no client before it needs one of the
+	// resources.
 	hasPriority := func(s *State, c Client, r Resources) bool {
 		at := s.Schedule.Index(c)
 		for i := range at {

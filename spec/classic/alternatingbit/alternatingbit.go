@@ -1,7 +1,7 @@
-// Package alternatingbit is the protocol of Bartlett, Scantlebury and Wilkinson, "A note on reliable
-// full-duplex transmission over half-duplex links" (1969). It sends values over channels that lose
-// messages. The sender repeats a value with the same bit until that bit comes back, and the receiver
-// knows a new value by its bit.
+// Package alternatingbit is the protocol of Bartlett, Scantlebury and Wilkinson, "A note on
+// reliable full-duplex transmission over half-duplex links" (1969). It sends values over channels
+// that lose messages. The sender repeats a value with the same bit until that bit comes back, and
+// the receiver knows a new value by its bit.
 //
 // The spec teaches two things. The protocol implements an abstract one without channels: every step
 // is a step there, or is not seen. And weak fairness is not enough for lossy channels, since a
@@ -43,8 +43,8 @@ type State struct {
 var Definition = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	// A full channel makes its sender wait. A Constraint would cut off behaviours in which a value is still on its way,
-	// and so leave the temporal properties incomplete.
+	// A full channel makes its sender wait. A Constraint would cut off behaviours in which a value
+	// is still on its way, and so leave the temporal properties incomplete.
 	limit := c.Int("messages", 2, 1, maxMessages, "messages in a channel at most")
 	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
@@ -84,7 +84,8 @@ func build(c *model.Config) *model.Spec[State] {
 					func(s *State) bool { return s.Received == s.Sending }) // the packet before may have had v too
 			}).Doc("every value that is sent is received"),
 			model.Reachable("Overtaken", func(s *State) bool {
-				// The acknowledgement of the current packet and a copy of that packet are both on their way.
+				// The acknowledgement of the current packet and a copy of that packet are both on
+				// their way.
 				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
@@ -101,8 +102,8 @@ func (e *Ends) ready() bool { return e.Acked == e.Sending.Bit }
 // send makes v the value that is being sent, and flips the bit to mark it as new.
 func (e *Ends) send(v Value) { e.Sending = Packet{1 - e.Sending.Bit, v} }
 
-// transfer returns the abstract protocol: the receiver reads the packet of the sender directly, and the sender reads
-// the bit of the receiver.
+// transfer returns the abstract protocol: the receiver reads the packet of the sender directly, and
+// the sender reads the bit of the receiver.
 func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	spec := &model.Spec[Ends]{Actions: []model.Action[Ends]{
 		model.Act1("Send", values, func(e *Ends, _ Value) bool { return e.ready() }, (*Ends).send),

@@ -1,11 +1,13 @@
-// Package broadcast is a broadcast that works although some processes are faulty and may lie. It is from
-// Srikanth and Toueg, "Simulating authenticated broadcasts to derive simple fault-tolerant algorithms"
-// (1987). A process that hears the broadcaster sends an echo to all. So does a process with so many echoes
-// that one of them must come from a correct process. With echoes from all but the faulty ones, it accepts.
+// Package broadcast is a broadcast that works although some processes are faulty and may lie. It is
+// from Srikanth and Toueg, "Simulating authenticated broadcasts to derive simple fault-tolerant
+// algorithms" (1987). A process that hears the broadcaster sends an echo to all. So does a process
+// with so many echoes that one of them must come from a correct process. With echoes from all but
+// the faulty ones, it accepts.
 //
-// The spec teaches how to model processes that can do anything. They have no actions: instead, a correct
-// process may receive any message that a faulty one could send. Fairness includes only steps without such
-// messages, since nobody can rely on them. If a third of the processes are faulty, the algorithm fails.
+// The spec teaches how to model processes that can do anything. They have no actions: instead, a
+// correct process may receive any message that a faulty one could send. Fairness includes only
+// steps without such messages, since nobody can rely on them. If a third of the processes are
+// faulty, the algorithm fails.
 package broadcast
 
 import "mc/model"
@@ -41,8 +43,8 @@ type State struct {
 // Definition is the spec.
 var Definition = model.Define("broadcast", "a broadcast among processes that may lie", build)
 
-// build returns the broadcast. Initially any f processes are faulty, and the broadcaster has reached any subset of
-// the processes.
+// build returns the broadcast. Initially any f processes are faulty, and the broadcaster has
+// reached any subset of the processes.
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 4, 1, maxProcs, "processes")
 	t := c.Int("tolerated", 1, 0, maxProcs, "faulty processes that the algorithm is made for")
@@ -62,8 +64,9 @@ func build(c *model.Config) *model.Spec[State] {
 		return func(s *State) bool { return reached(s, phase).Union(s.Faulty).Len() == n }
 	}
 	anyAccepted := func(s *State) bool { return !reached(s, Accepted).Empty() }
-	// receives reports whether p can receive echoes from the processes e: each has sent one, or is faulty and may forge
-	// one. The argument lies marks the steps with a forged echo, so that fairness can leave them out.
+	// receives reports whether p can receive echoes from the processes e: each has sent one, or is
+	// faulty and may forge one. The argument lies marks the steps with a forged echo, so that
+	// fairness can leave them out.
 	receives := func(s *State, p Proc, e Procs, lies bool) bool {
 		sent := reached(s, Echoed)
 		someForged := !sent.Contains(e)
@@ -75,8 +78,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Echo", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
 					heard := s.Heard[p].Union(e).Len()
-					// With n > 3t, n-2t echoes include one from a correct process. From n-t echoes on, the process
-					// takes the step Accept instead, which also sends its echo.
+					// With n > 3t, n-2t echoes include one from a correct process. From n-t echoes
+					// on, the process takes the step Accept instead, which also sends its echo.
 					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
 					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},

@@ -1,13 +1,14 @@
-// Package chandylamport takes a snapshot of a running system, as in Chandy and Lamport, "Distributed
-// Snapshots: Determining Global States of Distributed Systems" (1985). Processes send each other tokens.
-// Any process can start a snapshot: it records its tokens and sends a marker to all others. At its first
-// marker, a process does the same. Tokens that it receives after that, but before the sender's marker,
-// were on their way.
+// Package chandylamport takes a snapshot of a running system, as in Chandy and Lamport,
+// "Distributed Snapshots: Determining Global States of Distributed Systems" (1985). Processes send
+// each other tokens. Any process can start a snapshot: it records its tokens and sends a marker to
+// all others. At its first marker, a process does the same. Tokens that it receives after that, but
+// before the sender's marker, were on their way.
 //
-// The spec teaches how to define a correct snapshot, although the system may never have been in the state
-// that it shows. The function cut leaves out what each process does after its recording. What remains must
-// be a behaviour of the system without snapshots, which ends in that state. So channels must keep the order
-// of messages: a token is lost if a marker overtakes it, and counted twice if it overtakes a marker.
+// The spec teaches how to define a correct snapshot, although the system may never have been in the
+// state that it shows. The function cut leaves out what each process does after its recording. What
+// remains must be a behaviour of the system without snapshots, which ends in that state. So
+// channels must keep the order of messages: a token is lost if a marker overtakes it, and counted
+// twice if it overtakes a marker.
 package chandylamport
 
 import "mc/model"
@@ -35,8 +36,8 @@ type System struct {
 	Moving [maxProcs][maxProcs]uint8 `index:"proc,proc"` // by sender and receiver
 }
 
-// State holds the processes, the channels and the snapshot. A process that has recorded its tokens has its
-// own marker.
+// State holds the processes, the channels and the snapshot. A process that has recorded its tokens
+// has its own marker.
 type State struct {
 	Has      [maxProcs]uint8                                               `index:"proc"`
 	Net      [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc,proc"` // by sender and receiver
@@ -79,7 +80,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act3("Receive", procs, from, model.Values("message", Token, Marker),
 				func(s *State, p, from Proc, m Message) bool {
 					at := s.Net[from][p].Index(m)
-					// The first message of a channel can arrive, and without order any other one too.
+					// The first message of a channel can arrive, and without order any other one
+					// too.
 					return at == 0 || at > 0 && !ordered
 				},
 				func(s *State, p, from Proc, m Message) {
@@ -107,12 +109,14 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("AllMove", func(s *State) bool { return ended(s) && s.Snapshot.Has == [maxProcs]uint8{} }).
 				Doc("all tokens can be on their way in the snapshot"),
 		},
-		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it finite.
+		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it
+		// finite.
 		Constraint: func(s *State) bool { return s.Snapshot.sum() <= tokens },
 	}
 }
 
-// cut returns where the snapshot would show the tokens if all remaining processes recorded theirs now.
+// cut returns where the snapshot would show the tokens if all remaining processes recorded theirs
+// now.
 func cut(s *State) System {
 	c := s.Snapshot
 	for p := range Proc(maxProcs) {

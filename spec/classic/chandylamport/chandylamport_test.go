@@ -7,8 +7,8 @@ import (
 	"mc/modeltest"
 )
 
-// TestNeverThere finds a snapshot of a state that the system has never been in: process 0 has a token,
-// and the other one is on its way to it. The search continues only from other states.
+// TestNeverThere finds a snapshot of a state that the system has never been in: process 0 has a
+// token, and the other one is on its way to it. The search continues only from other states.
 func TestNeverThere(t *testing.T) {
 	there := System{Has: [maxProcs]uint8{1}}
 	there.Moving[1][0] = 1

@@ -1,9 +1,10 @@
 // Package dekker is mutual exclusion of two processes, from section 2.1 of Dijkstra, "Cooperating
-// sequential processes" (1965). A process raises its flag and looks at the other one. If that is up too, it
-// lowers its own and tries again.
+// sequential processes" (1965). A process raises its flag and looks at the other one. If that is up
+// too, it lowers its own and tries again.
 //
-// The spec teaches what a livelock is: no invariant is violated and both processes keep running, but they can
-// give way to each other forever. The fix is Dekker's: only the process whose turn it is not gives way.
+// The spec teaches what a livelock is: no invariant is violated and both processes keep running,
+// but they can give way to each other forever. The fix is Dekker's: only the process whose turn it
+// is not gives way.
 package dekker
 
 import "mc/model"

@@ -36,7 +36,8 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 }
 
-// pour pours water from one jug into another, which holds size gallons, until the first is empty or the second full.
+// pour pours water from one jug into another, which holds size gallons, until the first is empty or
+// the second full.
 func pour(from, to *uint8, size uint8) {
 	n := min(*from, size-*to)
 	*from, *to = *from-n, *to+n

@@ -1,11 +1,12 @@
-// Package handshake opens connections over a network that loses, duplicates and reorders segments, after
-// Tomlinson, "Selecting sequence numbers" (1975), and section 3.4 of RFC 793.
+// Package handshake opens connections over a network that loses, duplicates and reorders segments,
+// after Tomlinson, "Selecting sequence numbers" (1975), and section 3.4 of RFC 793.
 //
-// With two segments, the server takes a delayed duplicate of a SYN for a new connection, which no client wants.
-// With the fix, it waits until the client acknowledges the server's own sequence number.
+// With two segments, the server takes a delayed duplicate of a SYN for a new connection, which no
+// client wants. With the fix, it waits until the client acknowledges the server's own sequence
+// number.
 //
-// The spec teaches how to model an unreliable network by a bag, and how effects say what they do, which gives
-// traces their sentences. The arrows of charts follow from ActOn.
+// The spec teaches how to model an unreliable network by a bag, and how effects say what they do,
+// which gives traces their sentences. The arrows of charts follow from ActOn.
 package handshake
 
 import (
@@ -46,8 +47,8 @@ const (
 
 func (p Phase) String() string { return [...]string{"closed", "opening", "established"}[p] }
 
-// End is the client or the server. Each uses 1, 2, … as its initial sequence numbers, so the client's Own also counts
-// its attempts.
+// End is the client or the server. Each uses 1, 2, … as its initial sequence numbers, so the
+// client's Own also counts its attempts.
 type End struct {
 	Phase     Phase
 	Own, Peer uint8 // the initial sequence numbers of its last connection
@@ -150,7 +151,8 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Optional: []model.Property[State]{
 			model.Reachable("SurvivesLoss", func(s *State) bool {
-				// The client has made more attempts than the server has accepted, and none is still on its way.
+				// The client has made more attempts than the server has accepted, and none is still
+				// on its way.
 				return s.Faults > 0 && s.Net.Empty() && s.Client.Phase == Established && s.Client.Own > s.Server.Own
 			}).Doc("the client can connect although a SYN is lost"),
 		},

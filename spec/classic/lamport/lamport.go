@@ -1,10 +1,10 @@
-// Package lamport is the lock of Lamport, "Time, Clocks, and the Ordering of Events in a Distributed
-// System" (1978). A process that wants the lock sends its clock to all others. It enters when all have
-// answered and it knows of no older request. There is no server: logical clocks put the requests into
-// an order on which all processes agree.
+// Package lamport is the lock of Lamport, "Time, Clocks, and the Ordering of Events in a
+// Distributed System" (1978). A process that wants the lock sends its clock to all others. It
+// enters when all have answered and it knows of no older request. There is no server: logical
+// clocks put the requests into an order on which all processes agree.
 //
-// The spec teaches how to bound a counter that grows forever. Constraint limits the clocks, and verdicts
-// say that they hold within the constraint.
+// The spec teaches how to bound a counter that grows forever. Constraint limits the clocks, and
+// verdicts say that they hold within the constraint.
 package lamport
 
 import (

@@ -3,9 +3,10 @@
 // majority for their last votes, and repeats the latest of them.
 //
 // The spec teaches how to model a network by the set of all messages ever sent: messages may be
-// lost, late, repeated or out of order, since nobody has to read them and they never disappear. Here fairness
-// hides no bug, because receiving a message again has no effect. In other protocols, remove each
-// message that is received, and duplicate messages in an unfair action, as package handshake does.
+// lost, late, repeated or out of order, since nobody has to read them and they never disappear.
+// Here fairness hides no bug, because receiving a message again has no effect. In other protocols,
+// remove each message that is received, and duplicate messages in an unfair action, as package
+// handshake does.
 //
 // The spec implements an abstract spec of two lines: one value is chosen, and it stays.
 package paxos
@@ -67,7 +68,8 @@ func (m Message) String() string {
 	return fmt.Sprintf("promise(ballot %d, acceptor %d, value %d in ballot %d)", m.Ballot, m.Acceptor, m.Value, m.Last)
 }
 
-// State holds the acceptors and the messages. Leaders have no state: the messages determine what they may do.
+// State holds the acceptors and the messages. Leaders have no state: the messages determine what
+// they may do.
 type State struct {
 	Heard [maxAcceptors]Ballot `index:"acceptor"` // the latest ballot that an acceptor knows
 	Last  [maxAcceptors]Ballot `index:"acceptor"` // in which it has voted
@@ -75,8 +77,9 @@ type State struct {
 	Sent  model.Bag[Message, [24]Message]
 }
 
-// safe reports whether the leader of ballot b may propose v. All members of some quorum must have promised to ignore
-// earlier ballots. If any of them has voted, the latest of these votes must be for v.
+// safe reports whether the leader of ballot b may propose v. All members of some quorum must have
+// promised to ignore earlier ballots. If any of them has voted, the latest of these votes must be
+// for v.
 func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bool {
 	for _, q := range quorums {
 		promises, latest := 0, Message{}
@@ -114,7 +117,8 @@ func build(c *model.Config) *model.Spec[State] {
 	proposed := func(s *State, b Ballot) bool {
 		return s.Sent.Any(func(m Message) bool { return m.Kind == Propose && m.Ballot == b })
 	}
-	// choice returns the state of the abstract spec: the values for which a quorum has voted in one ballot.
+	// choice returns the state of the abstract spec: the values for which a quorum has voted in one
+	// ballot.
 	choice := func(s *State) (c Choice) {
 		var votes [maxBallot + 1][maxValues]int // ballots begin at 1
 		for m := range s.Sent.All() {
@@ -127,7 +131,8 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return c
 	}
-	// sent returns the messages that an acceptor may react to: all that were ever sent, since none is removed.
+	// sent returns the messages that an acceptor may react to: all that were ever sent, since none
+	// is removed.
 	sent := func(s *State, _ Acceptor) *model.Bag[Message, [24]Message] { return &s.Sent }
 	chosen := func(s *State) bool { return !choice(s).Chosen.Empty() }
 

@@ -33,8 +33,9 @@ const (
 // The three lines of a level, modulo 3.
 const rise, yield, wait Line = 1, 2, 0
 
-// level returns the shared variable level of a process at this line. It becomes l after line 3l-2, where the process
-// goes to level l. In the critical section it is larger than all levels, which has the same effect as n-1.
+// level returns the shared variable level of a process at this line. It becomes l after line 3l-2,
+// where the process goes to level l. In the critical section it is larger than all levels, which
+// has the same effect as n-1.
 func (l Line) level() int { return int(l+1) / 3 }
 
 // is reports whether the line is the given step of some level: rise, yield or wait.

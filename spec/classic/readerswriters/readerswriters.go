@@ -1,9 +1,9 @@
-// Package readerswriters is a solution of the readers-writers problem, from the examples of TLA+: several
-// actors may read at the same time, but a writer must be alone. All wait in one queue.
+// Package readerswriters is a solution of the readers-writers problem, from the examples of TLA+:
+// several actors may read at the same time, but a writer must be alone. All wait in one queue.
 //
-// The spec teaches how to find starvation. With the setting overtake, a reader need not wait behind a
-// writer while others read. That is safe, but the readers can take turns forever, and the writer never
-// begins. Even strong fairness does not help, because there is always somebody who reads.
+// The spec teaches how to find starvation. With the setting overtake, a reader need not wait behind
+// a writer while others read. That is safe, but the readers can take turns forever, and the writer
+// never begins. Even strong fairness does not help, because there is always somebody who reads.
 package readerswriters
 
 import "mc/model"
@@ -30,7 +30,8 @@ type Request struct {
 	Kind Kind
 }
 
-// State holds the actors by what they do, and the requests. An actor can ask again before it has finished.
+// State holds the actors by what they do, and the requests. An actor can ask again before it has
+// finished.
 type State struct {
 	Reading, Writing model.Set[Actor, uint8]
 	Queue            model.Seq[Request, [2 * maxActors]Request]
@@ -56,7 +57,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act2("Ask", actors, kinds,
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
 				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).By(actors).FairEach(model.Weak),
-			// ActOn would take only the first request of the queue, so the request is chosen by parameters.
+			// ActOn would take only the first request of the queue, so the request is chosen by
+			// parameters.
 			model.Act2("Begin", actors, kinds,
 				func(s *State, a Actor, k Kind) bool {
 					place := s.Queue.Index(Request{a, k})

@@ -1,11 +1,12 @@
 // Package ring is the leader election of Dolev, Klawe and Rodeh, "An O(n log n) unidirectional
 // distributed algorithm for extrema finding in a circle" (1982). In each round, an active process
-// learns the numbers of its two active predecessors. If that of the nearer one is the largest of the
-// three, the process adopts it; otherwise it only passes on messages from then on. So each round
-// leaves at most half of the processes, and a number that returns is the largest.
+// learns the numbers of its two active predecessors. If that of the nearer one is the largest of
+// the three, the process adopts it; otherwise it only passes on messages from then on. So each
+// round leaves at most half of the processes, and a number that returns is the largest.
 //
-// The spec shows how the size of a step decides that of the state space. A process handles a message
-// in one step or in three: with 5 processes, 36,480 or 674,640 states, and the same verdicts.
+// The spec shows how the size of a step decides that of the state space. A process handles a
+// message in one step or in three: with 5 processes, 36,480 or 674,640 states, and the same
+// verdicts.
 package ring
 
 import (

@@ -15,8 +15,8 @@ const maxNodes = 4
 // Node is the place of a node on the ring.
 type Node uint8
 
-// Work is the state of the abstract spec: what there is to do, and whether node 0 knows that there is
-// nothing left.
+// Work is the state of the abstract spec: what there is to do, and whether node 0 knows that there
+// is nothing left.
 type Work struct {
 	Active   [maxNodes]bool  `index:"node"`
 	Pending  [maxNodes]uint8 `index:"node"` // messages on their way to each node
@@ -39,8 +39,9 @@ type State struct {
 	}
 }
 
-// work returns the state of the abstract spec. Node 0 has detected termination if it is white and idle, has the white
-// token, and the counts of all nodes add up to 0, so that no message is on its way.
+// work returns the state of the abstract spec. Node 0 has detected termination if it is white and
+// idle, has the white token, and the counts of all nodes add up to 0, so that no message is on its
+// way.
 func (s *State) work() Work {
 	quiet := s.Token.At == 0 && !s.Token.Black && !s.Black[0] && !s.Active[0]
 	return Work{Active: s.Active, Pending: s.Pending, Detected: quiet && s.Token.Sum+s.Count[0] == 0}
@@ -60,7 +61,8 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act("Probe",
 				func(s *State) bool {
-					// The token is back, but the round has failed: something is black, or messages are on their way.
+					// The token is back, but the round has failed: something is black, or messages
+					// are on their way.
 					return s.Token.At == 0 && (s.Token.Black || s.Black[0] || s.Count[0]+s.Token.Sum > 0)
 				},
 				func(s *State) {
@@ -102,13 +104,13 @@ func build(c *model.Config) *model.Spec[State] {
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Constraint: func(s *State) bool {
 			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
-			// The counters can grow forever, so the search is pruned here. The token sums up several counts, so it gets a
-			// wider limit; the factor is arbitrary.
+			// The counters can grow forever, so the search is pruned here. The token sums up
+			// several counts, so it gets a wider limit; the factor is arbitrary.
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
 		},
 	}
-	// Initially any nodes are active, any are black, and the token is anywhere. The token starts black, so that the
-	// first, partial round proves nothing.
+	// Initially any nodes are active, any are black, and the token is anywhere. The token starts
+	// black, so that the first, partial round proves nothing.
 	for _, active := range model.Functions[[maxNodes]bool](n, false, true) {
 		for _, black := range model.Functions[[maxNodes]bool](n, false, true) {
 			for _, at := range nodes.Values {
@@ -121,8 +123,8 @@ func build(c *model.Config) *model.Spec[State] {
 	return spec
 }
 
-// detection returns the abstract spec: nodes work and activate each other. Termination is detected only when all work
-// is done, either in the last Finish or later.
+// detection returns the abstract spec: nodes work and activate each other. Termination is detected
+// only when all work is done, either in the last Finish or later.
 func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 	spec := &model.Spec[Work]{Actions: []model.Action[Work]{
 		model.Act2("Send", nodes, to,

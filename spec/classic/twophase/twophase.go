@@ -2,7 +2,8 @@
 // Commit" (2006). A transaction manager and its resource managers agree on whether to
 // commit. Messages are never lost, so the spec keeps them in a set that only grows.
 //
-// The actions have the names of the paper: TM is the transaction manager, and RM a resource manager.
+// The actions have the names of the paper: TM is the transaction manager, and RM a resource
+// manager.
 //
 // The number of distinct states is published for 3, 5, 6, 7 and 8 resource managers: 288,
 // 8,832, 50,816, 296,448 and 1,745,408.

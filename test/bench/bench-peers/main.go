@@ -85,7 +85,8 @@ func chooseModels(all []benchModel, pattern string) (chosen []benchModel, err er
 	return chosen, nil
 }
 
-// choosePeers returns the peers with the given names, which are separated by commas. An empty string selects all.
+// choosePeers returns the peers with the given names, which are separated by commas. An empty
+// string selects all.
 func choosePeers(names string) (chosen []peer, err error) {
 	if names == "" {
 		return peers, nil
@@ -108,8 +109,8 @@ type workspace struct {
 	mc     string // path of mc, built from this tree
 }
 
-// newWorkspace creates a temporary directory and builds mc in it. It must run inside the module test/bench. The caller
-// must close the result.
+// newWorkspace creates a temporary directory and builds mc in it. It must run inside the module
+// test/bench. The caller must close the result.
 func newWorkspace(ctx context.Context) (*workspace, error) {
 	gomod, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	if err != nil {

@@ -8,7 +8,8 @@ type benchModel struct {
 	size    int
 	setting string // the setting of the spec that determines the size
 	file    string // file name of the other models, without extension
-	// For SPIN's depth-first search: log₂ of the slots of its table, and the steps that its stack has room for.
+	// For SPIN's depth-first search: log₂ of the slots of its table, and the steps that its stack
+	// has room for.
 	tableBits, depth int
 }
 

@@ -107,14 +107,15 @@ func buildBreadthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
 	return buildSPIN(w, m, "-O3", "-DBFS", "-DMEMLIM=16384")
 }
 
-// buildDepthFirstSPIN builds the fastest search of SPIN, with a table and a stack that are just large enough.
+// buildDepthFirstSPIN builds the fastest search of SPIN, with a table and a stack that are just
+// large enough.
 func buildDepthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
 	command, err := buildSPIN(w, m, "-O2", "-DNOBOUNDCHECK", "-DNOFAIR", "-DNOCOMP")
 	return append(command, "-E", "-n", fmt.Sprint("-w", m.tableBits), fmt.Sprint("-m", m.depth)), err
 }
 
-// buildSPIN compiles a search for safety that stores complete states, without partial-order reduction, and returns
-// its command line.
+// buildSPIN compiles a search for safety that stores complete states, without partial-order
+// reduction, and returns its command line.
 func buildSPIN(w *workspace, m benchModel, gccFlags ...string) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "spin-")
 	if err != nil {
@@ -136,9 +137,10 @@ func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, ou
 
 var murphiSize = regexp.MustCompile(`(?m)^  N: \d+;`)
 
-// buildRumur compiles the twin of a spec, its translation to the Murphi language, with the model checker Rumur. It
-// returns the command that runs the check. It uses the fastest options: states are not packed, and the first table is
-// large. Deadlock detection is off, since Rumur reports a completed protocol as a deadlock.
+// buildRumur compiles the twin of a spec, its translation to the Murphi language, with the model
+// checker Rumur. It returns the command that runs the check. It uses the fastest options: states
+// are not packed, and the first table is large. Deadlock detection is off, since Rumur reports a
+// completed protocol as a deadlock.
 func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	folder, err := os.MkdirTemp(w.folder, "rumur-")
 	if err != nil {
@@ -188,7 +190,8 @@ func readStateright(output string) (counts, error) {
 	return parseCounts(staterightCounts, output)
 }
 
-// parseCounts parses the last match of a pattern, which must have groups with the names distinct and generated.
+// parseCounts parses the last match of a pattern, which must have groups with the names distinct
+// and generated.
 func parseCounts(pattern *regexp.Regexp, output string) (counts, error) {
 	all := pattern.FindAllStringSubmatch(output, -1)
 	if len(all) == 0 {

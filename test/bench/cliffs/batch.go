@@ -13,8 +13,8 @@ type Batch struct {
 	Cancelled bool
 }
 
-// batch returns a spec in which all jobs finish. The optional property Cancels is violated, and each switch is an unfair
-// action that the advice on fairness tries in vain.
+// batch returns a spec in which all jobs finish. The optional property Cancels is violated, and
+// each switch is an unfair action that the advice on fairness tries in vain.
 func batch(c *model.Config) *model.Spec[Batch] {
 	const n = 6
 	switches := c.Int("switches", 0, 0, 20, "unfair actions that are enabled at the end")

@@ -50,7 +50,8 @@ func wall(u usage) float64   { return u.wall }
 func memory(u usage) float64 { return u.memory }
 func disk(u usage) float64   { return u.disk }
 
-// command is a command line of check, with the exit code and the number of distinct states that it must have.
+// command is a command line of check, with the exit code and the number of distinct states that it
+// must have.
 type command struct {
 	args      string
 	code      int
@@ -73,7 +74,8 @@ var (
 	oneClient  = command{args: "clients --property Served-0", states: 531_441}
 )
 
-// cliffs compare a command with another one, or with a limit. Most have once been far beyond their targets.
+// cliffs compare a command with another one, or with a limit. Most have once been far beyond their
+// targets.
 var cliffs = []struct {
 	name    string
 	target  float64
@@ -114,7 +116,8 @@ var cliffs = []struct {
 	},
 }
 
-// BenchmarkCliffs reports the ratio of each case, and its target. Both sides of a ratio run alternately.
+// BenchmarkCliffs reports the ratio of each case, and its target. Both sides of a ratio run
+// alternately.
 func BenchmarkCliffs(b *testing.B) {
 	for _, c := range cliffs {
 		b.Run(c.name, func(b *testing.B) {
@@ -166,8 +169,9 @@ func (c command) run(b *testing.B) usage {
 	return u
 }
 
-// peakMemory returns the peak resident bytes of the command that has run in dir. It does not use Rusage.Maxrss, which
-// Linux starts at the parent's peak: after the case long-trace, the benchmark would measure itself.
+// peakMemory returns the peak resident bytes of the command that has run in dir. It does not use
+// Rusage.Maxrss, which Linux starts at the parent's peak: after the case long-trace, the benchmark
+// would measure itself.
 func peakMemory(b *testing.B, dir string) float64 {
 	status, err := os.ReadFile(filepath.Join(dir, statusFile))
 	if err != nil {
@@ -181,7 +185,8 @@ func peakMemory(b *testing.B, dir string) float64 {
 	return kib * 1024
 }
 
-// wait waits for a command that has just started, and returns the time and the disk space that it has used.
+// wait waits for a command that has just started, and returns the time and the disk space that it
+// has used.
 func wait(cmd *exec.Cmd) (u usage) {
 	started, done := time.Now(), make(chan error)
 	go func() { done <- cmd.Wait() }()

@@ -16,11 +16,13 @@ import (
 	"mc/spec/classic/twophase"
 )
 
-// BenchmarkSeenSet searches two-phase commit with mc, and then with ristretto as the seen set. It reports the ratio of
-// the times, and the share of the states that ristretto has forgotten: the search took them for new a second time.
+// BenchmarkSeenSet searches two-phase commit with mc, and then with ristretto as the seen set. It
+// reports the ratio of the times, and the share of the states that ristretto has forgotten: the
+// search took them for new a second time.
 //
-// ristretto adds a key in the background, and drops it if it is busy, unless the caller waits for each key. It evicts
-// keys when it is full. A search that forgets may never end, so it stops at five times the number of states.
+// ristretto adds a key in the background, and drops it if it is busy, unless the caller waits for
+// each key. It evicts keys when it is full. A search that forgets may never end, so it stops at
+// five times the number of states.
 func BenchmarkSeenSet(b *testing.B) {
 	m, err := catalog.Machine(twophase.Definition, model.Selection{Set: story.Settings{"rms": 7}})
 	if err != nil {
