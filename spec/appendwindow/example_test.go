@@ -85,7 +85,8 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act("SendLog", (*State).canAppendLog, (*State).appendLog).Fair(model.Weak),
 			model.Act("RecvLogReply", (*State).hasReply, (*State).onNext).Fair(model.Weak),
-			model.Act("FollowerPurge", func(s *State) bool { return s.PurgeLogAfter == 0 }, (*State).takeFollowerSnapshot),
+			model.Act("FollowerPurge",
+				func(s *State) bool { return s.PurgeLogAfter == 0 }, (*State).takeFollowerSnapshot),
 			model.Act("WorkerStep", (*State).hasTask, (*State).runTask).Fair(model.Weak),
 			model.Act("RequestTimeout", (*State).timerRuns, timeoutAppendRequest).Fair(model.Weak),
 		},
@@ -102,7 +103,8 @@ func build(c *model.Config) *model.Spec[State] {
 // evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
-		m, err := model.Define("append-window", "RATIS-2145 in short", build).Machine(model.Selection{Fix: []string{fix}})
+		def := model.Define("append-window", "RATIS-2145 in short", build)
+		m, err := def.Machine(model.Selection{Fix: []string{fix}})
 		if err != nil {
 			log.Fatal(err)
 		}

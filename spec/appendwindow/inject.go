@@ -21,7 +21,9 @@ type Injected struct {
 // action. No property makes an exception for a broken stream or a lost reply. A fix gains nothing
 // by causing these, so it may do so.
 func onlyAllowedFaults(s *State) bool {
-	return s.LeaderAlive != s.Injected.LeaderDead && s.WorkerStuck == s.Injected.WorkerStuck && s.FirstIndex <= s.Injected.FirstIndex
+	return s.LeaderAlive != s.Injected.LeaderDead &&
+		s.WorkerStuck == s.Injected.WorkerStuck &&
+		s.FirstIndex <= s.Injected.FirstIndex
 }
 
 // injectPurge lets the leader take a snapshot and purge its log (StateMachineUpdater.takeSnapshot).

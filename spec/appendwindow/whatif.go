@@ -15,11 +15,13 @@ type whatIf struct {
 
 func readWhatIf(c *model.Config) whatIf {
 	return whatIf{
-		batch: Index(c.Int("batch-size", 1, 1, maxEntries, "largest number of entries in an AppendEntries request")),
+		batch: Index(c.Int("batch-size", 1, 1, maxEntries,
+			"largest number of entries in an AppendEntries request")),
 		mostEarlyTimeouts: uint8(c.Int("early-timeouts", 0, 0, 2,
 			"number of requests that may time out before they reach the follower")),
-		workerMayStick: c.Bool("stuck-worker", false, "the follower's log worker may hang in an access to the disk"),
-		leaderMayDie:   c.Bool("leader-may-die", false, "the leader's process may end"),
+		workerMayStick: c.Bool("stuck-worker", false,
+			"the follower's log worker may hang in an access to the disk"),
+		leaderMayDie: c.Bool("leader-may-die", false, "the leader's process may end"),
 	}
 }
 
@@ -34,13 +36,13 @@ func (s *State) countEarlyTimeout(request Place) {
 }
 
 func (w *whatIf) actions() []model.Action[State] {
+	workerRuns := func(s *State) bool { return !s.WorkerStuck }
+	leaderRuns := func(s *State) bool { return s.LeaderAlive }
 	return []model.Action[State]{
 		model.Act("ElectionTimeout", (*State).electionTimesOut, (*State).changeToCandidate).
 			Fair(model.Weak).When(w.leaderMayDie),
-		model.Act("WorkerSticks", func(s *State) bool { return !s.WorkerStuck }, (*State).injectStuckWorker).
-			When(w.workerMayStick),
-		model.Act("LeaderDies", func(s *State) bool { return s.LeaderAlive }, (*State).injectLeaderDeath).
-			When(w.leaderMayDie),
+		model.Act("WorkerSticks", workerRuns, (*State).injectStuckWorker).When(w.workerMayStick),
+		model.Act("LeaderDies", leaderRuns, (*State).injectLeaderDeath).When(w.leaderMayDie),
 	}
 }
 

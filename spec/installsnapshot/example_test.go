@@ -96,13 +96,16 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("SendEntry", (*State).hasEntryToSend, appendEntries).Fair(model.Weak),
 			model.Act("TransferLeadership", func(s *State) bool { return s.Leader == 1 }, (*State).changeToLeader),
 			model.Act("NotifyInstall", (*State).needsSnapshot, (*State).notifyInstallSnapshot).Fair(model.Weak),
-			model.Act("LandQueued", func(s *State) bool { return s.Accepted > s.LogEnd }, (*State).appendLog).Fair(model.Weak),
+			model.Act("LandQueued", func(s *State) bool { return s.Accepted > s.LogEnd }, (*State).appendLog).
+				Fair(model.Weak),
 			model.Act("CompleteFuture", installing, (*State).completeFuture).Fair(model.Weak),
 			model.Act("SendHeartbeat", installing, reject).Fair(model.Weak), // a request without entries
 		},
 		// A finished installation must eventually end. The counterexample stays in its last state
 		// forever.
-		Properties:      []model.Property[State]{model.LeadsTo("FinishedInstallIsUsed", func(s *State) bool { return s.Finished }, idle)},
+		Properties: []model.Property[State]{
+			model.LeadsTo("FinishedInstallIsUsed", func(s *State) bool { return s.Finished }, idle),
+		},
 		IgnoreDeadlocks: true, // it is no error if nothing is left to do
 	}
 }
@@ -111,7 +114,8 @@ func build(c *model.Config) *model.Spec[State] {
 // evidence is the full spec of this package, whose counterexample is reproduced on real servers.
 func Example() {
 	for _, fix := range []string{"off", "on"} {
-		m, err := model.Define("install-snapshot", "HDDS-17573 in short", build).Machine(model.Selection{Fix: []string{fix}})
+		def := model.Define("install-snapshot", "HDDS-17573 in short", build)
+		m, err := def.Machine(model.Selection{Fix: []string{fix}})
 		if err != nil {
 			log.Fatal(err)
 		}
