@@ -43,7 +43,8 @@ func TestRingCounts(t *testing.T) {
 		{"large-steps", 3, 211}, {"large-steps", 4, 2_473}, {"large-steps", 5, 36_481},
 		{"small-steps", 3, 1_183}, {"small-steps", 4, 25_129},
 	}) {
-		r := modeltest.Search(t, ring.Definition, model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}})
+		on := model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}}
+		r := modeltest.Search(t, ring.Definition, on)
 		if r.Distinct != c.spin-1 || !r.Exhausted {
 			t.Errorf("%s, %d processes: got %d states, want %d", c.scenario, c.procs, r.Distinct, c.spin-1)
 		}

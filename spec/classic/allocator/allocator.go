@@ -32,7 +32,8 @@ type State struct {
 }
 
 // Definition is the spec.
-var Definition = model.Define("allocator", "an allocator of resources that serves all clients", build)
+var Definition = model.Define("allocator",
+	"an allocator of resources that serves all clients", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	scheduled := c.Bool("schedule", true, "clients are served in an order")
@@ -59,7 +60,9 @@ func build(c *model.Config) *model.Spec[State] {
 		}
 		return at >= 0
 	}
-	unscheduled := func(s *State, c Client) bool { return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0 }
+	unscheduled := func(s *State, c Client) bool {
+		return !s.Needs[c].Empty() && s.Schedule.Index(c) < 0
+	}
 
 	return &model.Spec[State]{
 		Init: []State{{}},
@@ -97,14 +100,18 @@ func build(c *model.Config) *model.Spec[State] {
 				}).By("allocator").Fair(model.Weak).When(scheduled),
 		},
 		// Allocate is fair for each client, but not for each set of resources.
-		Fairness: []model.Fairness{{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"}},
+		Fairness: []model.Fairness{
+			{Name: "client", Strength: strength, Actions: []string{"Allocate"}, Per: "client"},
+		},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {
 				// The sizes add up to that of the union only if the sets are disjoint.
 				return s.held().Len() == s.Has[0].Len()+s.Has[1].Len()+s.Has[2].Len()
 			}).Doc("no resource is held by two clients"),
 			model.ForEach(who, func(c Client) model.Property[State] {
-				return model.AlwaysEventually("Served", func(s *State) bool { return s.Needs[c].Empty() })
+				return model.AlwaysEventually("Served", func(s *State) bool {
+					return s.Needs[c].Empty()
+				})
 			}).Doc("the client gets all that it needs, again and again"),
 			model.Refines("Simple", simple(who, what), func(s *State) Held { return s.Held }).
 				Doc("the schedule only restricts an allocator without one"),
@@ -119,14 +126,19 @@ func (h *Held) held() Resources { return h.Has[0].Union(h.Has[1]).Union(h.Has[2]
 
 func (h *Held) free(r Resources) bool { return h.held().Intersect(r).Empty() }
 
-func (h *Held) mayRequest(c Client, _ Resources) bool { return h.Needs[c].Empty() && h.Has[c].Empty() }
+func (h *Held) mayRequest(c Client, _ Resources) bool {
+	return h.Needs[c].Empty() && h.Has[c].Empty()
+}
 
-func (h *Held) mayAllocate(c Client, r Resources) bool { return h.Needs[c].Contains(r) && h.free(r) }
+func (h *Held) mayAllocate(c Client, r Resources) bool {
+	return h.Needs[c].Contains(r) && h.free(r)
+}
 
 func (h *Held) mayReturn(c Client, r Resources) bool { return h.Has[c].Contains(r) }
 
 func (h *Held) allocate(c Client, r Resources) {
-	h.Needs[c], h.Has[c] = h.Needs[c].Minus(r), h.Has[c].Union(r)
+	h.Needs[c] = h.Needs[c].Minus(r)
+	h.Has[c] = h.Has[c].Union(r)
 }
 
 // simple returns the abstract spec, in which clients get their resources in any order.
@@ -134,9 +146,15 @@ func simple(who model.Param[Client], what model.Param[Resources]) *model.Spec[He
 	return &model.Spec[Held]{
 		Init: []Held{{}},
 		Actions: []model.Action[Held]{
-			model.Act2("Request", who, what, (*Held).mayRequest, func(h *Held, c Client, r Resources) { h.Needs[c] = r }),
+			model.Act2("Request", who, what, (*Held).mayRequest,
+				func(h *Held, c Client, r Resources) {
+					h.Needs[c] = r
+				}),
 			model.Act2("Allocate", who, what, (*Held).mayAllocate, (*Held).allocate),
-			model.Act2("Return", who, what, (*Held).mayReturn, func(h *Held, c Client, r Resources) { h.Has[c] = h.Has[c].Minus(r) }),
+			model.Act2("Return", who, what, (*Held).mayReturn,
+				func(h *Held, c Client, r Resources) {
+					h.Has[c] = h.Has[c].Minus(r)
+				}),
 		},
 	}
 }

@@ -40,13 +40,15 @@ type State struct {
 }
 
 // Definition is the spec.
-var Definition = model.Define("alternating-bit", "the alternating-bit protocol over channels that lose messages", build)
+var Definition = model.Define("alternating-bit",
+	"the alternating-bit protocol over channels that lose messages", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	// A full channel makes its sender wait. A Constraint would cut off behaviours in which a value
 	// is still on its way, and so leave the temporal properties incomplete.
 	limit := c.Int("messages", 2, 1, maxMessages, "messages in a channel at most")
-	strength := model.Choice(c, "fairness", model.Strong, "fairness of receiving messages", model.Weak, model.Strong)
+	strength := model.Choice(c, "fairness", model.Strong,
+		"fairness of receiving messages", model.Weak, model.Strong)
 	values := model.Below[Value]("value", c.Int("values", 2, 1, 4, "different values"))
 	places := model.Below[uint8]("place", maxMessages)
 	hasData := func(s *State) bool { return !s.Data.Empty() }
@@ -63,11 +65,13 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("Repeat",
 				func(s *State) bool { return !s.ready() && s.Data.Len() < limit },
 				func(s *State) { s.Data.Push(s.Sending) }).By("sender").Fair(model.Weak),
-			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).By("receiver").Fair(strength),
+			model.Act("Receive", hasData, func(s *State) { s.Received = s.Data.Pop() }).
+				By("receiver").Fair(strength),
 			model.Act("Ack",
 				func(s *State) bool { return s.Acks.Len() < limit },
 				func(s *State) { s.Acks.Push(s.Received.Bit) }).By("receiver").Fair(model.Weak),
-			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).By("sender").Fair(strength),
+			model.Act("ReceiveAck", hasAck, func(s *State) { s.Acked = s.Acks.Pop() }).
+				By("sender").Fair(strength),
 			model.Act1("LoseData", places,
 				func(s *State, i uint8) bool { return int(i) < s.Data.Len() },
 				func(s *State, i uint8) { s.Data.Remove(int(i)) }).By("network"),
@@ -81,12 +85,14 @@ func build(c *model.Config) *model.Spec[State] {
 			model.ForEach(values, func(v Value) model.Property[State] {
 				return model.LeadsTo("Arrives",
 					func(s *State) bool { return !s.ready() && s.Sending.Value == v },
-					func(s *State) bool { return s.Received == s.Sending }) // the packet before may have had v too
+					// the packet before may have had v too
+					func(s *State) bool { return s.Received == s.Sending })
 			}).Doc("every value that is sent is received"),
 			model.Reachable("Overtaken", func(s *State) bool {
 				// The acknowledgement of the current packet and a copy of that packet are both on
 				// their way.
-				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 && s.Data.Index(s.Sending) >= 0
+				return !s.ready() && s.Acks.Index(s.Sending.Bit) >= 0 &&
+					s.Data.Index(s.Sending) >= 0
 			}).Doc("an acknowledgement can meet a repeated value"),
 		},
 	}
@@ -115,7 +121,8 @@ func transfer(values model.Param[Value]) *model.Spec[Ends] {
 	// At the start all three bits agree, and the sender and the receiver each have any value.
 	for _, bit := range []Bit{0, 1} {
 		for _, v := range model.Functions[[2]Value](2, values.Values...) {
-			spec.Init = append(spec.Init, Ends{Sending: Packet{bit, v[0]}, Acked: bit, Received: Packet{bit, v[1]}})
+			ends := Ends{Sending: Packet{bit, v[0]}, Acked: bit, Received: Packet{bit, v[1]}}
+			spec.Init = append(spec.Init, ends)
 		}
 	}
 	return spec

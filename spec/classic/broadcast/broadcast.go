@@ -83,16 +83,24 @@ func build(c *model.Config) *model.Spec[State] {
 					convinced := s.Phase[p] == Idle && heard >= n-2*t && heard < n-t
 					return (s.Phase[p] == Told || convinced) && receives(s, p, e, lies)
 				},
-				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Echoed, s.Heard[p].Union(e) }).By(procs),
+				func(s *State, p Proc, e Procs, _ bool) {
+					s.Phase[p] = Echoed
+					s.Heard[p] = s.Heard[p].Union(e)
+				}).By(procs),
 			model.Act3("Accept", procs, echoes, lies,
 				func(s *State, p Proc, e Procs, lies bool) bool {
-					return s.Phase[p] != Accepted && s.Heard[p].Union(e).Len() >= n-t && receives(s, p, e, lies)
+					return s.Phase[p] != Accepted && s.Heard[p].Union(e).Len() >= n-t &&
+						receives(s, p, e, lies)
 				},
-				func(s *State, p Proc, e Procs, _ bool) { s.Phase[p], s.Heard[p] = Accepted, s.Heard[p].Union(e) }).By(procs).
+				func(s *State, p Proc, e Procs, _ bool) {
+					s.Phase[p] = Accepted
+					s.Heard[p] = s.Heard[p].Union(e)
+				}).By(procs).
 				Doc("the process accepts, and sends an echo if it has not done so"),
 		},
 		Fairness: []model.Fairness{
-			{Name: "correct", Strength: model.Weak, Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
+			{Name: "correct", Strength: model.Weak,
+				Actions: []string{"Echo(lies=false)", "Accept(lies=false)"}},
 		},
 		IgnoreDeadlocks: true, // the broadcast may stop anywhere
 		Properties: []model.Property[State]{
@@ -105,9 +113,11 @@ func build(c *model.Config) *model.Spec[State] {
 			}).Doc("faulty processes cannot start a broadcast"),
 			model.LeadsTo("Correct", allReached(Told), allReached(Accepted)).
 				Doc("if the broadcaster reaches all correct processes, they accept"),
-			model.LeadsTo("Relay", anyAccepted, allReached(Accepted)).Doc("if one correct process accepts, all of them do"),
-			model.Reachable("Helped", func(s *State) bool { return anyAccepted(s) && reached(s, Echoed).Len() < n-t }).
-				Doc("a process can accept because of a faulty one"),
+			model.LeadsTo("Relay", anyAccepted, allReached(Accepted)).
+				Doc("if one correct process accepts, all of them do"),
+			model.Reachable("Helped", func(s *State) bool {
+				return anyAccepted(s) && reached(s, Echoed).Len() < n-t
+			}).Doc("a process can accept because of a faulty one"),
 		},
 	}
 	for _, faulty := range echoes.Values { // all sets of processes

@@ -39,20 +39,24 @@ type System struct {
 // State holds the processes, the channels and the snapshot. A process that has recorded its tokens
 // has its own marker.
 type State struct {
-	Has      [maxProcs]uint8                                               `index:"proc"`
-	Net      [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc,proc"` // by sender and receiver
-	Markers  [maxProcs]Procs                                               `index:"proc"`      // whose markers a process has
+	Has [maxProcs]uint8                                               `index:"proc"`
+	Net [maxProcs][maxProcs]model.Seq[Message, [maxProcs + 1]Message] `index:"proc,proc"` // by sender and receiver
+
+	Markers  [maxProcs]Procs `index:"proc"` // whose markers a process has
 	Snapshot System
 }
 
 // Definition is the spec.
-var Definition = model.Define("chandy-lamport", "a snapshot of a running system by Chandy and Lamport", build)
+var Definition = model.Define("chandy-lamport",
+	"a snapshot of a running system by Chandy and Lamport", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	n := c.Int("procs", 2, 2, maxProcs, "processes")
 	tokens := uint8(c.Int("tokens", 2, 1, maxProcs, "tokens"))
 	ordered := c.Bool("ordered", true, "channels keep the order of messages")
-	procs, to, from := model.Below[Proc]("proc", n), model.Below[Proc]("to", n), model.Below[Proc]("from", n)
+	procs := model.Below[Proc]("proc", n)
+	to := model.Below[Proc]("to", n)
+	from := model.Below[Proc]("from", n)
 
 	// record records the tokens of p, and sends its marker to all others.
 	record := func(s *State, p Proc) {
@@ -64,7 +68,10 @@ func build(c *model.Config) *model.Spec[State] {
 			}
 		}
 	}
-	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Markers[p].Len() == n }) }
+	started := func(s *State) bool { return s.Markers != [maxProcs]Procs{} }
+	ended := func(s *State) bool {
+		return procs.Every(func(p Proc) bool { return s.Markers[p].Len() == n })
+	}
 
 	return &model.Spec[State]{
 		Init: []State{{Has: [maxProcs]uint8{tokens}}},
@@ -75,14 +82,17 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Has[p]--
 					s.Net[p][to].Push(Token)
 				}).By(procs),
-			model.Act1("Start", procs, func(s *State, p Proc) bool { return !s.Markers[p].Has(p) }, record).By(procs).
+			model.Act1("Start", procs,
+				func(s *State, p Proc) bool { return !s.Markers[p].Has(p) },
+				record).By(procs).
 				Doc("the process starts a snapshot, or joins one before a marker arrives"),
 			model.Act3("Receive", procs, from, model.Values("message", Token, Marker),
 				func(s *State, p, from Proc, m Message) bool {
 					at := s.Net[from][p].Index(m)
 					// The first message of a channel can arrive, and without order any other one
 					// too.
-					return at == 0 || at > 0 && !ordered
+					overtakes := at > 0 && !ordered
+					return at == 0 || overtakes
 				},
 				func(s *State, p, from Proc, m Message) {
 					s.Net[from][p].Remove(s.Net[from][p].Index(m))
@@ -94,7 +104,8 @@ func build(c *model.Config) *model.Spec[State] {
 						return
 					}
 					s.Has[p]++
-					if s.Markers[p].Has(p) && !s.Markers[p].Has(from) { // p is recording this channel
+					// p is recording this channel
+					if s.Markers[p].Has(p) && !s.Markers[p].Has(from) {
 						s.Snapshot.Moving[from][p]++
 					}
 				}).By(procs).FairEach(model.Weak),
@@ -102,12 +113,14 @@ func build(c *model.Config) *model.Spec[State] {
 		Properties: []model.Property[State]{
 			model.Refines("Possible", system(procs, to, from, tokens), cut).
 				Doc("the system can reach the state in the snapshot"),
-			model.Implies("Complete", ended, func(s *State) bool { return s.Snapshot.sum() == tokens }).
-				Doc("the snapshot has all tokens, and none twice"),
-			model.LeadsTo("Ends", func(s *State) bool { return s.Markers != [maxProcs]Procs{} }, ended).
+			model.Implies("Complete", ended, func(s *State) bool {
+				return s.Snapshot.sum() == tokens
+			}).Doc("the snapshot has all tokens, and none twice"),
+			model.LeadsTo("Ends", started, ended).
 				Doc("a snapshot that has been started ends"),
-			model.Reachable("AllMove", func(s *State) bool { return ended(s) && s.Snapshot.Has == [maxProcs]uint8{} }).
-				Doc("all tokens can be on their way in the snapshot"),
+			model.Reachable("AllMove", func(s *State) bool {
+				return ended(s) && s.Snapshot.Has == [maxProcs]uint8{}
+			}).Doc("all tokens can be on their way in the snapshot"),
 		},
 		// A wrong snapshot can count tokens again and again. Cutting the search there keeps it
 		// finite.

@@ -36,15 +36,20 @@ type State struct {
 }
 
 // Definition is the spec.
-var Definition = model.Define("dekker", "two polite processes that may give way to each other forever", build)
+var Definition = model.Define("dekker",
+	"two polite processes that may give way to each other forever", build)
 
 func build(c *model.Config) *model.Spec[State] {
-	takeTurns := c.Fix("turn", "only the process whose turn it is not gives way, until the other one leaves")
+	takeTurns := c.Fix("turn",
+		"only the process whose turn it is not gives way, until the other one leaves")
 	procs := model.Below[Proc]("proc", 2)
 	at := func(l Line) func(*State, Proc) bool {
 		return func(s *State, p Proc) bool { return s.Line[p] == l }
 	}
-	raise := func(s *State, p Proc) { s.Flag[p], s.Line[p] = true, Looking }
+	raise := func(s *State, p Proc) {
+		s.Flag[p] = true
+		s.Line[p] = Looking
+	}
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
@@ -59,25 +64,33 @@ func build(c *model.Config) *model.Spec[State] {
 				}
 			}).By(procs).FairEach(model.Weak),
 			model.Act1("GiveWay", procs, at(Yielding),
-				func(s *State, p Proc) { s.Flag[p], s.Line[p] = false, Waiting }).By(procs).FairEach(model.Weak),
+				func(s *State, p Proc) {
+					s.Flag[p] = false
+					s.Line[p] = Waiting
+				}).By(procs).FairEach(model.Weak),
 			model.Act1("Retry", procs,
-				func(s *State, p Proc) bool { return s.Line[p] == Waiting && (!takeTurns || s.Turn == p) },
+				func(s *State, p Proc) bool {
+					return s.Line[p] == Waiting && (!takeTurns || s.Turn == p)
+				},
 				raise).By(procs).FairEach(model.Weak),
 			model.Act1("Leave", procs, at(Critical), func(s *State, p Proc) {
-				s.Flag[p], s.Line[p] = false, Idle
+				s.Flag[p] = false
+				s.Line[p] = Idle
 				if takeTurns {
 					s.Turn = 1 - p
 				}
 			}).By(procs).FairEach(model.Weak),
 		},
 		Properties: []model.Property[State]{
-			model.Always("MutualExclusion", func(s *State) bool { return s.Line != [2]Line{Critical, Critical} }).
-				Doc("at most one process is in its critical section"),
+			model.Always("MutualExclusion", func(s *State) bool {
+				return s.Line != [2]Line{Critical, Critical}
+			}).Doc("at most one process is in its critical section"),
 			model.LeadsTo("Progress",
 				func(s *State) bool { return s.Line != [2]Line{Idle, Idle} },
 				func(s *State) bool { return s.Line[0] == Critical || s.Line[1] == Critical }).
 				Doc("if a process wants to enter, some process enters"),
-			model.Reachable("Enters", func(s *State) bool { return s.Line[0] == Critical }).Doc("a process can enter"),
+			model.Reachable("Enters", func(s *State) bool { return s.Line[0] == Critical }).
+				Doc("a process can enter"),
 		},
 	}
 }

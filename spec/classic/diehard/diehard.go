@@ -29,9 +29,11 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Do("BigToSmall", func(s *State) { pour(&s.Big, &s.Small, small) }),
 		},
 		Properties: []model.Property[State]{
-			model.Always("NoSpill", func(s *State) bool { return s.Small <= small && s.Big <= big }).
-				Doc("no jug holds more than its capacity"),
-			model.Reachable("Solved", func(s *State) bool { return s.Big == want }).Doc("the big jug holds the wanted amount"),
+			model.Always("NoSpill", func(s *State) bool {
+				return s.Small <= small && s.Big <= big
+			}).Doc("no jug holds more than its capacity"),
+			model.Reachable("Solved", func(s *State) bool { return s.Big == want }).
+				Doc("the big jug holds the wanted amount"),
 		},
 	}
 }
@@ -40,5 +42,6 @@ func build(c *model.Config) *model.Spec[State] {
 // the second full.
 func pour(from, to *uint8, size uint8) {
 	n := min(*from, size-*to)
-	*from, *to = *from-n, *to+n
+	*from -= n
+	*to += n
 }

@@ -64,12 +64,15 @@ type State struct {
 }
 
 // Definition is the spec.
-var Definition = model.Define("handshake", "a connection opened with two segments, or with three", build)
+var Definition = model.Define("handshake",
+	"a connection opened with two segments, or with three", build)
 
 func build(c *model.Config) *model.Spec[State] {
 	threeWay := c.Fix("three-way", "the server waits for an ACK of its own sequence number")
-	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3, "connections that the client tries to open"))
-	faults := uint8(c.Bound("network faults").Int("faults", 1, 0, 2, "segments that are lost or duplicated"))
+	attempts := uint8(c.Bound("attempts").Int("attempts", 2, 1, 3,
+		"connections that the client tries to open"))
+	faults := uint8(c.Bound("network faults").Int("faults", 1, 0, 2,
+		"segments that are lost or duplicated"))
 	net := func(s *State) *Net { return &s.Net }
 	faultsLeft := func(s *State, _ Segment) bool { return s.Faults < faults }
 
@@ -77,7 +80,9 @@ func build(c *model.Config) *model.Spec[State] {
 		Init: []State{{}},
 		Actions: []model.Action[State]{
 			model.Act("Connect",
-				func(s *State) bool { return s.Client.Phase != Established && s.Client.Own < attempts },
+				func(s *State) bool {
+					return s.Client.Phase != Established && s.Client.Own < attempts
+				},
 				func(s *State) {
 					s.Client.Phase = Opening
 					s.Client.Own++
@@ -88,7 +93,8 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, m Segment) bool { return m.Kind == Syn && s.Server.Phase == Closed },
 				func(s *State, m Segment) {
 					s.Net.Remove(m)
-					s.Server.Phase, s.Server.Peer = Opening, m.Client
+					s.Server.Phase = Opening
+					s.Server.Peer = m.Client
 					s.Server.Own++
 					s.Net.Add(Segment{Kind: SynAck, Client: m.Client, Server: s.Server.Own})
 					story.Say(s, "server", "answers SYN %d with SYN-ACK %d", m.Client, s.Server.Own)
@@ -105,7 +111,8 @@ func build(c *model.Config) *model.Spec[State] {
 					s.Net.Remove(m)
 					s.Client.Peer = m.Server
 					s.Client.establish()
-					story.Say(s, "client", "receives SYN-ACK %d, and establishes its connection", m.Server)
+					story.Say(s, "client", "receives SYN-ACK %d, and establishes its connection",
+						m.Server)
 					if threeWay {
 						s.Net.Add(Segment{Kind: Ack, Client: m.Client, Server: m.Server})
 						story.Say(s, "client", "sends ACK %d", m.Server)
@@ -118,7 +125,8 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, m Segment) {
 					s.Net.Remove(m)
 					s.Server.establish()
-					story.Say(s, "server", "receives ACK %d, and establishes connection %d", m.Server, s.Server.Opened)
+					story.Say(s, "server", "receives ACK %d, and establishes connection %d",
+						m.Server, s.Server.Opened)
 				}).By("server").When(threeWay),
 			model.Act("ServerCloses",
 				func(s *State) bool { return s.Server.Phase != Closed },
@@ -144,16 +152,19 @@ func build(c *model.Config) *model.Spec[State] {
 			}).By("network"),
 		},
 		Properties: []model.Property[State]{
-			model.Always("NoGhostConnection", func(s *State) bool { return s.Server.Opened <= s.Client.Own }).
-				Doc("the server establishes no more connections than the client has asked for"),
-			model.Reachable("Connected", func(s *State) bool { return s.Client.Phase == Established && s.Server.Phase == Established }).
-				Doc("both ends can establish a connection"),
+			model.Always("NoGhostConnection", func(s *State) bool {
+				return s.Server.Opened <= s.Client.Own
+			}).Doc("the server establishes no more connections than the client has asked for"),
+			model.Reachable("Connected", func(s *State) bool {
+				return s.Client.Phase == Established && s.Server.Phase == Established
+			}).Doc("both ends can establish a connection"),
 		},
 		Optional: []model.Property[State]{
 			model.Reachable("SurvivesLoss", func(s *State) bool {
 				// The client has made more attempts than the server has accepted, and none is still
 				// on its way.
-				return s.Faults > 0 && s.Net.Empty() && s.Client.Phase == Established && s.Client.Own > s.Server.Own
+				connected := s.Client.Phase == Established && s.Client.Own > s.Server.Own
+				return s.Faults > 0 && s.Net.Empty() && connected
 			}).Doc("the client can connect although a SYN is lost"),
 		},
 		// Stopping is no deadlock once the client has used all its attempts.

@@ -45,8 +45,9 @@ type Channel = model.Seq[Message, [maxMessages]Message]
 
 // State holds the processes and the channels between them.
 type State struct {
-	Clock [maxProcs]uint8                  `index:"proc"`      // from 1
-	Knows [maxProcs][maxProcs]uint8        `index:"proc,proc"` // [p][q]: the time of q's request as far as p knows, or 0
+	Clock [maxProcs]uint8           `index:"proc"`      // from 1
+	Knows [maxProcs][maxProcs]uint8 `index:"proc,proc"` // [p][q]: the time of q's request as far as p knows, or 0
+
 	Acks  [maxProcs]model.Set[Proc, uint8] `index:"proc"`
 	Holds model.Set[Proc, uint8]
 	Net   [maxProcs][maxProcs]Channel `index:"proc,proc"` // by sender and receiver
@@ -70,13 +71,17 @@ func build(c *model.Config) *model.Spec[State] {
 	}
 	// nextIs returns a guard that reports whether the next message from q to p matches.
 	nextIs := func(matches func(Message) bool) func(s *State, p, q Proc) bool {
-		return func(s *State, p, q Proc) bool { return !s.Net[q][p].Empty() && matches(s.Net[q][p].First()) }
+		return func(s *State, p, q Proc) bool {
+			return !s.Net[q][p].Empty() && matches(s.Net[q][p].First())
+		}
 	}
 	// oldest reports whether p knows no request that is older than its own.
 	oldest := func(s *State, p Proc) bool {
 		return procs.Every(func(q Proc) bool {
-			mine, other := s.Knows[p][p], s.Knows[p][q]
-			return other == 0 || mine < other || mine == other && p <= q // the lower process wins a tie
+			mine := s.Knows[p][p]
+			other := s.Knows[p][q]
+			winsTie := mine == other && p <= q // the lower process wins a tie
+			return other == 0 || mine < other || winsTie
 		})
 	}
 
@@ -90,7 +95,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act1("Request", procs,
 				func(s *State, p Proc) bool { return s.Knows[p][p] == 0 },
 				func(s *State, p Proc) {
-					s.Knows[p][p], s.Acks[p] = s.Clock[p], model.SetOf[Proc, uint8](p) // p acknowledges its own request
+					s.Knows[p][p] = s.Clock[p]
+					s.Acks[p] = model.SetOf[Proc, uint8](p) // p acknowledges its own request
 					broadcast(s, p, Message(s.Clock[p]))
 				}).By(procs),
 			model.Act2("ReceiveRequest", procs, from,
@@ -128,8 +134,11 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Always("Mutex", func(s *State) bool { return s.Holds.Len() <= 1 }).
 				Doc("at most one process holds the lock"),
 			model.DeadlockFree[State]("NoDeadlock").Doc("some process can always go on"),
-			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).Doc("a process can get the lock"),
+			model.Reachable("Held", func(s *State) bool { return s.Holds.Len() == 1 }).
+				Doc("a process can get the lock"),
 		},
-		Constraint: func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock }) },
+		Constraint: func(s *State) bool {
+			return procs.Every(func(p Proc) bool { return s.Clock[p] <= maxClock })
+		},
 	}
 }

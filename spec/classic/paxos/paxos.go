@@ -65,7 +65,8 @@ func (m Message) String() string {
 	case m.Last == 0:
 		return fmt.Sprintf("promise(ballot %d, acceptor %d)", m.Ballot, m.Acceptor)
 	}
-	return fmt.Sprintf("promise(ballot %d, acceptor %d, value %d in ballot %d)", m.Ballot, m.Acceptor, m.Value, m.Last)
+	return fmt.Sprintf("promise(ballot %d, acceptor %d, value %d in ballot %d)",
+		m.Ballot, m.Acceptor, m.Value, m.Last)
 }
 
 // State holds the acceptors and the messages. Leaders have no state: the messages determine what
@@ -82,7 +83,8 @@ type State struct {
 // for v.
 func (s *State) safe(quorums []model.Set[Acceptor, uint8], b Ballot, v Value) bool {
 	for _, q := range quorums {
-		promises, latest := 0, Message{}
+		promises := 0
+		latest := Message{}
 		for m := range s.Sent.All() {
 			if m.Kind == Promise && m.Ballot == b && q.Has(m.Acceptor) {
 				promises++
@@ -140,29 +142,46 @@ func build(c *model.Config) *model.Spec[State] {
 		Init: []State{{}},
 		Actions: []model.Action[State]{
 			model.Act1("Prepare", ballots, nil,
-				func(s *State, b Ballot) { s.Sent.Include(Message{Kind: Prepare, Ballot: b}) }).By(ballots),
+				func(s *State, b Ballot) {
+					s.Sent.Include(Message{Kind: Prepare, Ballot: b})
+				}).By(ballots),
 			model.ActOn2("Promise", acceptors, sent,
-				func(s *State, a Acceptor, m Message) bool { return m.Kind == Prepare && m.Ballot > s.Heard[a] },
+				func(s *State, a Acceptor, m Message) bool {
+					return m.Kind == Prepare && m.Ballot > s.Heard[a]
+				},
 				func(s *State, a Acceptor, m Message) {
 					s.Heard[a] = m.Ballot
 					s.Sent.Include(Message{
-						Kind: Promise, Ballot: m.Ballot, Acceptor: a, Last: s.Last[a], Value: s.Voted[a],
+						Kind: Promise, Ballot: m.Ballot, Acceptor: a,
+						Last: s.Last[a], Value: s.Voted[a],
 					})
 				}).By(acceptors),
 			model.Act2("Propose", ballots, values,
-				func(s *State, b Ballot, v Value) bool { return !proposed(s, b) && s.safe(quorums, b, v) },
-				func(s *State, b Ballot, v Value) { s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v}) }).By(ballots),
+				func(s *State, b Ballot, v Value) bool {
+					return !proposed(s, b) && s.safe(quorums, b, v)
+				},
+				func(s *State, b Ballot, v Value) {
+					s.Sent.Include(Message{Kind: Propose, Ballot: b, Value: v})
+				}).By(ballots),
 			model.ActOn2("Vote", acceptors, sent,
-				func(s *State, a Acceptor, m Message) bool { return m.Kind == Propose && m.Ballot >= s.Heard[a] },
+				func(s *State, a Acceptor, m Message) bool {
+					return m.Kind == Propose && m.Ballot >= s.Heard[a]
+				},
 				func(s *State, a Acceptor, m Message) {
-					s.Heard[a], s.Last[a], s.Voted[a] = m.Ballot, m.Ballot, m.Value
-					s.Sent.Include(Message{Kind: Vote, Ballot: m.Ballot, Acceptor: a, Value: m.Value})
+					s.Heard[a] = m.Ballot
+					s.Last[a] = m.Ballot
+					s.Voted[a] = m.Value
+					vote := Message{Kind: Vote, Ballot: m.Ballot, Acceptor: a, Value: m.Value}
+					s.Sent.Include(vote)
 				}).By(acceptors),
 		},
 		Fairness: []model.Fairness{ // of the last ballot and of all acceptors
-			{Name: "prepare", Strength: model.Weak, Actions: []string{fmt.Sprintf("Prepare(ballot=%d)", lastBallot)}},
-			{Name: "propose", Strength: model.Weak, Actions: []string{fmt.Sprintf("Propose(ballot=%d)", lastBallot)}},
-			{Name: "acceptor", Strength: model.Weak, Actions: []string{"Promise", "Vote"}, Per: "acceptor"},
+			{Name: "prepare", Strength: model.Weak,
+				Actions: []string{fmt.Sprintf("Prepare(ballot=%d)", lastBallot)}},
+			{Name: "propose", Strength: model.Weak,
+				Actions: []string{fmt.Sprintf("Propose(ballot=%d)", lastBallot)}},
+			{Name: "acceptor", Strength: model.Weak,
+				Actions: []string{"Promise", "Vote"}, Per: "acceptor"},
 		},
 		IgnoreDeadlocks: true, // running out of ballots is no deadlock
 		Properties: []model.Property[State]{
@@ -175,7 +194,8 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Reachable("Chosen", chosen).Doc("a value can be chosen"),
 		},
 		Optional: []model.Property[State]{
-			model.Eventually("Ends", chosen).Doc("a value is chosen if the last ballot is not given up"),
+			model.Eventually("Ends", chosen).
+				Doc("a value is chosen if the last ballot is not given up"),
 		},
 	}
 }

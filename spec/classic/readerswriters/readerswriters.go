@@ -56,13 +56,17 @@ func build(c *model.Config) *model.Spec[State] {
 		Actions: []model.Action[State]{
 			model.Act2("Ask", actors, kinds,
 				func(s *State, a Actor, k Kind) bool { return s.Queue.Index(Request{a, k}) < 0 },
-				func(s *State, a Actor, k Kind) { s.Queue.Push(Request{a, k}) }).By(actors).FairEach(model.Weak),
+				func(s *State, a Actor, k Kind) {
+					s.Queue.Push(Request{a, k})
+				}).By(actors).FairEach(model.Weak),
 			// ActOn would take only the first request of the queue, so the request is chosen by
 			// parameters.
 			model.Act2("Begin", actors, kinds,
 				func(s *State, a Actor, k Kind) bool {
 					place := s.Queue.Index(Request{a, k})
-					return (place == 0 || overtake && place > 0) && s.Writing.Empty() && (k == Read || s.Reading.Empty())
+					overtakes := overtake && place > 0
+					hasTurn := place == 0 || overtakes
+					return hasTurn && s.Writing.Empty() && (k == Read || s.Reading.Empty())
 				},
 				func(s *State, a Actor, k Kind) {
 					s.Queue.Remove(s.Queue.Index(Request{a, k}))
@@ -78,13 +82,20 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Properties: []model.Property[State]{
 			model.Always("Exclusive", func(s *State) bool {
-				return s.Writing.Empty() || s.Writing.Len() == 1 && s.Reading.Empty()
+				if s.Writing.Empty() {
+					return true
+				}
+				return s.Writing.Len() == 1 && s.Reading.Empty()
 			}).Doc("a writer is alone"),
 			model.ForEach(actors, func(a Actor) model.Property[State] {
-				return model.AlwaysEventually("Reads", func(s *State) bool { return s.Reading.Has(a) })
+				return model.AlwaysEventually("Reads", func(s *State) bool {
+					return s.Reading.Has(a)
+				})
 			}).Doc("the actor reads again and again"),
 			model.ForEach(actors, func(a Actor) model.Property[State] {
-				return model.AlwaysEventually("Writes", func(s *State) bool { return s.Writing.Has(a) })
+				return model.AlwaysEventually("Writes", func(s *State) bool {
+					return s.Writing.Has(a)
+				})
 			}).Doc("the actor writes again and again"),
 			model.Reachable("Together", func(s *State) bool { return s.Reading.Len() == n }).
 				Doc("all can read at the same time"),

@@ -79,18 +79,23 @@ func (p *Process) decide() {
 	case p.Passive:
 		p.Hand = m
 	case m.Kind == First && m.Number == p.Number: // its number has gone round the ring
-		p.Leads, p.Hand = true, Message{Elected, m.Number}
+		p.Leads = true
+		p.Hand = Message{Elected, m.Number}
 	case m.Kind == First: // from the nearer active predecessor
-		p.Before, p.Hand = m.Number, Message{Second, m.Number}
-	case p.Before > m.Number && p.Before > p.Number: // m is from the farther one; the nearer has the largest number
-		p.Number, p.Hand = p.Before, Message{First, p.Before}
+		p.Before = m.Number
+		p.Hand = Message{Second, m.Number}
+	case p.Before > m.Number && p.Before > p.Number:
+		// m is from the farther one; the nearer has the largest number
+		p.Number = p.Before
+		p.Hand = Message{First, p.Before}
 	default:
 		p.Passive = true
 	}
 }
 
 // Definition is the spec.
-var Definition = model.Define("ring", "election of a leader on a ring by Dolev, Klawe and Rodeh", build).
+var Definition = model.Define("ring",
+	"election of a leader on a ring by Dolev, Klawe and Rodeh", build).
 	With(story.About{Scenarios: []story.Scenario{
 		{Name: "large-steps", Default: true},
 		{Name: "small-steps", Set: story.Settings{"small-steps": true}},
@@ -104,11 +109,16 @@ func build(c *model.Config) *model.Spec[State] {
 		return func(s *State, p Proc) bool { return s.Process[p].Next == step }
 	}
 	// incoming returns the channel from the previous process on the ring.
-	incoming := func(s *State, p Proc) *model.Seq[Message, [2 * maxProcs]Message] { return &s.Channel[(int(p)+n-1)%n] }
+	incoming := func(s *State, p Proc) *model.Seq[Message, [2 * maxProcs]Message] {
+		return &s.Channel[(int(p)+n-1)%n]
+	}
 	receives := func(s *State, p Proc) bool {
 		return s.Process[p].Next == Receive && !s.Process[p].Ended && !incoming(s, p).Empty()
 	}
-	receive := func(s *State, p Proc) { s.Process[p].Hand, s.Process[p].Next = incoming(s, p).Pop(), Decide }
+	receive := func(s *State, p Proc) {
+		s.Process[p].Hand = incoming(s, p).Pop()
+		s.Process[p].Next = Decide
+	}
 	decide := func(s *State, p Proc) {
 		s.Process[p].decide()
 		s.Process[p].Next = Send
@@ -117,9 +127,12 @@ func build(c *model.Config) *model.Spec[State] {
 		if m := s.Process[p].Hand; m.Kind != None {
 			s.Channel[p].Push(m)
 		}
-		s.Process[p].Hand, s.Process[p].Next = Message{}, Receive
+		s.Process[p].Hand = Message{}
+		s.Process[p].Next = Receive
 	}
-	ended := func(s *State) bool { return procs.Every(func(p Proc) bool { return s.Process[p].Ended }) }
+	ended := func(s *State) bool {
+		return procs.Every(func(p Proc) bool { return s.Process[p].Ended })
+	}
 	return &model.Spec[State]{
 		Init: initialStates(n),
 		Actions: []model.Action[State]{
@@ -140,9 +153,12 @@ func build(c *model.Config) *model.Spec[State] {
 		},
 		Properties: []model.Property[State]{
 			model.Always("LargestLeads", func(s *State) bool {
-				return procs.Every(func(p Proc) bool { return !s.Process[p].Leads || int(s.Process[p].Number) == n })
+				return procs.Every(func(p Proc) bool {
+					return !s.Process[p].Leads || int(s.Process[p].Number) == n
+				})
 			}).Doc("only the largest number returns"),
-			model.DeadlockFree[State]("NoDeadlock").Doc("the election ends only when all processes know that there is a leader"),
+			model.DeadlockFree[State]("NoDeadlock").
+				Doc("the election ends only when all processes know that there is a leader"),
 			model.Reachable("Ends", func(s *State) bool {
 				return ended(s) && procs.Any(func(p Proc) bool { return s.Process[p].Leads })
 			}).Doc("the election can end with a leader"),

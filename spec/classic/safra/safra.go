@@ -44,7 +44,8 @@ type State struct {
 // way.
 func (s *State) work() Work {
 	quiet := s.Token.At == 0 && !s.Token.Black && !s.Black[0] && !s.Active[0]
-	return Work{Active: s.Active, Pending: s.Pending, Detected: quiet && s.Token.Sum+s.Count[0] == 0}
+	detected := quiet && s.Token.Sum+s.Count[0] == 0
+	return Work{Active: s.Active, Pending: s.Pending, Detected: detected}
 }
 
 // Definition is the spec.
@@ -63,11 +64,14 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State) bool {
 					// The token is back, but the round has failed: something is black, or messages
 					// are on their way.
-					return s.Token.At == 0 && (s.Token.Black || s.Black[0] || s.Count[0]+s.Token.Sum > 0)
+					inconclusive := s.Token.Black || s.Black[0] || s.Count[0]+s.Token.Sum > 0
+					return s.Token.At == 0 && inconclusive
 				},
 				func(s *State) {
 					s.Black[0] = false
-					s.Token.At, s.Token.Sum, s.Token.Black = Node(n-1), 0, false
+					s.Token.At = Node(n - 1)
+					s.Token.Sum = 0
+					s.Token.Black = false
 				}).By(Node(0)).Doc("node 0 starts another round"),
 			model.Act1("Pass", nodes,
 				func(s *State, i Node) bool { return i > 0 && s.Token.At == i && !s.Active[i] },
@@ -95,15 +99,20 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, i Node) bool { return s.Active[i] },
 				func(s *State, i Node) { s.Active[i] = false }).By(nodes),
 		},
-		Fairness: []model.Fairness{{Name: "token", Strength: model.Weak, Actions: []string{"Probe", "Pass"}}},
+		Fairness: []model.Fairness{
+			{Name: "token", Strength: model.Weak, Actions: []string{"Probe", "Pass"}},
+		},
 		Properties: []model.Property[State]{
 			model.Refines("Implements", detection(nodes, to), (*State).work).
 				Doc("termination is detected only when all work is done"),
-			model.Reachable("Done", func(s *State) bool { return s.work().Detected }).Doc("termination can be detected"),
+			model.Reachable("Done", func(s *State) bool { return s.work().Detected }).
+				Doc("termination can be detected"),
 		},
 		Terminal: func(s *State) bool { return s.work().Detected },
 		Constraint: func(s *State) bool {
-			bounded := func(i Node) bool { return s.Count[i] <= limit && s.Pending[i] <= uint8(limit) }
+			bounded := func(i Node) bool {
+				return s.Count[i] <= limit && s.Pending[i] <= uint8(limit)
+			}
 			// The counters can grow forever, so the search is pruned here. The token sums up
 			// several counts, so it gets a wider limit; the factor is arbitrary.
 			return nodes.Every(bounded) && s.Token.Sum <= 3*limit
@@ -115,7 +124,8 @@ func build(c *model.Config) *model.Spec[State] {
 		for _, black := range model.Functions[[maxNodes]bool](n, false, true) {
 			for _, at := range nodes.Values {
 				s := State{Active: active, Black: black}
-				s.Token.At, s.Token.Black = at, true
+				s.Token.At = at
+				s.Token.Black = true
 				spec.Init = append(spec.Init, s)
 			}
 		}
@@ -140,14 +150,17 @@ func detection(nodes, to model.Param[Node]) *model.Spec[Work] {
 			func(w *Work, i Node, _ bool) bool { return w.Active[i] },
 			func(w *Work, i Node, detect bool) {
 				w.Active[i] = false
-				w.Detected = w.Detected || detect && w.done()
+				if detect && w.done() {
+					w.Detected = true
+				}
 			}),
 		model.Act("Detect", (*Work).done, func(w *Work) { w.Detected = true }).Fair(model.Weak),
 	}}
 	// Initially any nodes are active. If none is, termination may or may not be detected already.
 	for _, active := range model.Functions[[maxNodes]bool](len(nodes.Values), false, true) {
 		undetected := Work{Active: active}
-		detectedIfDone := Work{Active: active, Detected: undetected.done()} // otherwise a harmless duplicate
+		// Unless the work is done, this is a harmless duplicate.
+		detectedIfDone := Work{Active: active, Detected: undetected.done()}
 		spec.Init = append(spec.Init, undetected, detectedIfDone)
 	}
 	return spec

@@ -66,9 +66,15 @@ func build(c *model.Config) *model.Spec[State] {
 				func(s *State, r RM) { s.Heard.Add(r) }).By("TM"),
 			model.Act("TMCommit",
 				func(s *State) bool { return deciding(s) && s.Heard == all },
-				func(s *State) { s.Decision, s.MsgCommit = Committed, true }).By("TM"),
+				func(s *State) {
+					s.Decision = Committed
+					s.MsgCommit = true
+				}).By("TM"),
 			model.Act("TMAbort", deciding,
-				func(s *State) { s.Decision, s.MsgAbort = Aborted, true }).By("TM"),
+				func(s *State) {
+					s.Decision = Aborted
+					s.MsgAbort = true
+				}).By("TM"),
 			model.Act1("RMPrepare", rms, working,
 				func(s *State, r RM) {
 					s.Phase[r] = Prepared
@@ -94,13 +100,15 @@ func build(c *model.Config) *model.Spec[State] {
 			}).Doc("the transaction can commit"),
 		},
 		Optional: []model.Property[State]{
-			model.LeadsTo("DecisionReachesAll", func(s *State) bool { return s.Decision != Working }, ended).
+			model.LeadsTo("DecisionReachesAll",
+				func(s *State) bool { return s.Decision != Working }, ended).
 				Doc("after the manager's decision every resource manager commits or aborts"),
 		},
 		Symmetry: []model.Symmetry[State]{
 			model.Interchangeable("rm", n, func(s *State, r *model.Renaming[RM]) {
 				model.Permute(r, s.Phase[:])
-				s.Heard, s.Prepared = s.Heard.Renamed(r), s.Prepared.Renamed(r)
+				s.Heard = s.Heard.Renamed(r)
+				s.Prepared = s.Prepared.Renamed(r)
 			}),
 		},
 		Terminal: ended,

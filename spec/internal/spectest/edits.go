@@ -6,7 +6,10 @@ import "mc/model"
 // The result is valid only for the selection on. The function action may read the settings of the
 // spec from its argument.
 func WithAction[S any](
-	e *model.Definition, on model.Selection, build func(*model.Config) *model.Spec[S], action func(*model.Config) model.Action[S],
+	e *model.Definition,
+	on model.Selection,
+	build func(*model.Config) *model.Spec[S],
+	action func(*model.Config) model.Action[S],
 ) *model.Definition {
 	// A setting can be read only once, so another definition makes the action. Its empty spec is of
 	// no use.
