@@ -79,11 +79,14 @@ func build(c *model.Config) *model.Spec[State] {
 			model.Act("StreamInit", func(s *State) bool { return !s.OnDisk }, (*State).stream),
 			model.Act("AppendPutBlock", func(s *State) bool { return s.OnDisk && s.Log < 2 }, (*State).executePutBlock),
 			model.Act("ApplyBegin", func(s *State) bool { return s.Applied < s.Log }, applyTransaction),
-			model.Act("Snapshot", func(s *State) bool { return s.Healthy && s.Applied > s.SnapshotIndex }, (*State).takeSnapshot),
+			model.Act("Snapshot",
+				func(s *State) bool { return s.Healthy && s.Applied > s.SnapshotIndex }, (*State).takeSnapshot),
 			model.Do("Crash", (*State).loadSnapshot),
 		},
 		// No disk fails here, so the datanode must never give up its pipeline.
-		Properties:      []model.Property[State]{model.Always("NoPipelineCloseAsked", func(s *State) bool { return !s.CloseAsked })},
+		Properties: []model.Property[State]{
+			model.Always("NoPipelineCloseAsked", func(s *State) bool { return !s.CloseAsked }),
+		},
 		IgnoreDeadlocks: true, // it is no error if nothing is left to do
 	}
 }

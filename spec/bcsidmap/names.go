@@ -79,7 +79,8 @@ const (
 
 func (o Op) String() string {
 	return [...]string{
-		"configuration", "PutBlock", "last PutBlock", "stream entry", "WriteChunk", "PutSmallFile", "CloseContainer",
+		"configuration", "PutBlock", "last PutBlock", "stream entry", "WriteChunk",
+		"PutSmallFile", "CloseContainer",
 	}[o]
 }
 

@@ -71,7 +71,8 @@ func (s *State) stop() {
 
 func build(c *model.Config) *model.Spec[State] {
 	refresh := c.Fix("refresh-on-register", "registering updates lastHeartbeatTime")
-	recheck := c.Fix("recheck-before-remove", "under a lock, the handler removes records only if the datanode is still DEAD")
+	recheck := c.Fix("recheck-before-remove",
+		"under a lock, the handler removes records only if the datanode is still DEAD")
 	register := func(s *State) {
 		s.Up, s.Replicas = true, true
 		story.Say(s, "dn1", "restarts, registers and reports its replicas")

@@ -9,9 +9,11 @@ import (
 // it. The properties need it, because a record may rightly be missing: the datanode was gone, and
 // has not reported the replica since.
 type History struct {
-	Registered  bool       // it is up, and has registered since it returned
-	Accepted    bool       // it is up, and the server has accepted a registration or a heartbeat since it returned
-	Back        bool       // a report was applied since it is Accepted, or it has resumed its heartbeats without registering
+	Registered bool // it is up, and has registered since it returned
+	Accepted   bool // it is up, and the server has accepted a registration or a heartbeat since it returned
+
+	Back bool // a report was applied since it is Accepted, or it has resumed its heartbeats without registering
+
 	Erased      Erasure    // how the server has removed records since it is Back; zero once it has all of them again
 	Records     Containers // the server's records after the last heartbeat, health check, report or recorded Erasure
 	Contact     bool       // it has sent a request since it was last marked DEAD
@@ -40,15 +42,22 @@ type Cause uint8
 
 // The causes.
 const (
-	DiedBeforeReturn      Cause = iota + 1 // the datanode was marked DEAD before it had returned and registered
-	DiedAfterRegistration                  // it was marked DEAD after that
-	OpStateChanged                         // the operational state of a DEAD datanode changed
-	LateReport                             // a report of a DEAD datanode was applied, with refire-on-dead-report
-	DBSnapshot                             // no event: the server installed a DB snapshot
+	// The datanode was marked DEAD before it had returned and registered.
+	DiedBeforeReturn Cause = iota + 1
+	// It was marked DEAD after that.
+	DiedAfterRegistration
+	// The operational state of a DEAD datanode changed.
+	OpStateChanged
+	// A report of a DEAD datanode was applied, with refire-on-dead-report.
+	LateReport
+	// No event: the server installed a DB snapshot.
+	DBSnapshot
 )
 
 func (c Cause) String() string {
-	return [...]string{"-", "died", "died after registering", "operational state", "late report", "DB snapshot"}[c]
+	return [...]string{
+		"-", "died", "died after registering", "operational state", "late report", "DB snapshot",
+	}[c]
 }
 
 // Observed is what DeadNodeHandler could have seen of a datanode when it began to remove its
@@ -57,9 +66,12 @@ type Observed uint8
 
 // The observations.
 const (
-	DeadAndOld   Observed = iota + 1 // DEAD with an old lastHeartbeatTime
-	DeadButFresh                     // the check window: DEAD with a fresh lastHeartbeatTime, until the next check
-	NotDead                          // no longer DEAD
+	// DEAD with an old lastHeartbeatTime.
+	DeadAndOld Observed = iota + 1
+	// The check window: DEAD with a fresh lastHeartbeatTime, until the next check.
+	DeadButFresh
+	// No longer DEAD.
+	NotDead
 )
 
 func (o Observed) String() string {
@@ -76,15 +88,24 @@ func (r *rules) observe(d *DN) Observed {
 	return DeadAndOld
 }
 
-func (h *History) registered() { h.Registered, h.Accepted, h.Contact = true, true, true }
+func (h *History) registered() {
+	h.Registered = true
+	h.Accepted = true
+	h.Contact = true
+}
 
 func (h *History) stopped() {
-	h.Registered, h.Accepted, h.Back, h.Erased = false, false, false, Erasure{}
+	h.Registered = false
+	h.Accepted = false
+	h.Back = false
+	h.Erased = Erasure{}
 }
 
 func (h *History) heartbeatAccepted(next Request) {
 	h.Accepted = true
-	h.Back = h.Back || !h.Registered && next == Heartbeat
+	if !h.Registered && next == Heartbeat {
+		h.Back = true
+	}
 }
 
 // reportTaken counts a report as applied if the server has its replicas already. So a fix may skip
@@ -109,7 +130,8 @@ func (d *DN) isBack() bool { return d.History.Back || d.settled() }
 // reportApplied updates the History after a report. before has the server's earlier records.
 func (d *DN) reportApplied(before Containers) {
 	h := &d.History
-	h.Back, h.Records = h.Accepted, d.Replicas
+	h.Back = h.Accepted
+	h.Records = d.Replicas
 	if d.Replicas.Contains(d.Disk) {
 		h.Erased = Erasure{}
 	} else if h.Erased != (Erasure{}) && before.Empty() && !d.Replicas.Empty() {
