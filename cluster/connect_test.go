@@ -64,7 +64,8 @@ type identity struct {
 func newIdentity(t *testing.T, name string) identity {
 	public, private, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotAfter: time.Now().AddDate(0, 0, 1),
+		Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		NotAfter: time.Now().AddDate(0, 0, 1),
 	}
 	cert, certErr := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	key, keyErr := x509.MarshalPKCS8PrivateKey(private)
@@ -224,7 +225,8 @@ func storedText(t *testing.T, server, checkpoint string) string {
 	}
 	defer c.Close()
 	var text strings.Builder
-	history := c.GetWorkflowHistory(t.Context(), queue()+" "+checkpoint, latestRun, false, enums.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
+	history := c.GetWorkflowHistory(t.Context(), queue()+" "+checkpoint, latestRun, false,
+		enums.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
 	for history.HasNext() {
 		event, err := history.Next()
 		if err != nil {
@@ -252,10 +254,12 @@ func storedText(t *testing.T, server, checkpoint string) string {
 type quotingServer struct{ accepted string }
 
 func (q quotingServer) handle(_ any, stream grpc.ServerStream) error {
-	if method, _ := grpc.MethodFromServerStream(stream); strings.HasSuffix(method, "/GetSystemInfo") || strings.HasSuffix(method, q.accepted) {
+	method, _ := grpc.MethodFromServerStream(stream)
+	if strings.HasSuffix(method, "/GetSystemInfo") || strings.HasSuffix(method, q.accepted) {
 		return stream.SendMsg(&workflowservice.GetSystemInfoResponse{}) // an empty message is valid for any type
 	}
-	return status.Errorf(codes.InvalidArgument, "refused %q", metadata.ValueFromIncomingContext(stream.Context(), "authorization"))
+	return status.Errorf(codes.InvalidArgument, "refused %q",
+		metadata.ValueFromIncomingContext(stream.Context(), "authorization"))
 }
 
 // TestQuotedKey checks that no error shows the API key, whether the server quotes it while

@@ -28,7 +28,9 @@ const none Value = -1
 type State struct{ Value Value }
 
 var register = model.Define("register", "a register", func(*model.Config) *model.Spec[State] {
-	v, from, to := model.Between[Value]("v", int(none), 4), model.Between[Value]("from", 0, 4), model.Between[Value]("to", 0, 4)
+	v := model.Between[Value]("v", int(none), 4)
+	from := model.Between[Value]("from", 0, 4)
+	to := model.Between[Value]("to", 0, 4)
 	return &model.Spec[State]{
 		Init: []State{{none}},
 		Actions: []model.Action[State]{
@@ -46,7 +48,8 @@ var register = model.Define("register", "a register", func(*model.Config) *model
 })
 
 // line is a line of Jepsen: process, kind of event, operation and arguments.
-var line = regexp.MustCompile(`(?m)^INFO\s+jepsen\.util\s+-\s+(\d+)\s+:(invoke|ok|fail|info)\s+:(read|write|cas)\s+(.*)$`)
+var line = regexp.MustCompile(
+	`(?m)^INFO\s+jepsen\.util\s+-\s+(\d+)\s+:(invoke|ok|fail|info)\s+:(read|write|cas)\s+(.*)$`)
 
 // recorded translates a log. A call that times out has no end.
 func recorded(log string) *bytes.Buffer {

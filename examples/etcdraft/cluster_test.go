@@ -60,8 +60,13 @@ func (c *cluster) must(err error) {
 
 var (
 	types = map[pb.MessageType]raft.MessageType{
-		pb.MsgApp: raft.MsgApp, pb.MsgAppResp: raft.MsgAppResp, pb.MsgVote: raft.MsgVote, pb.MsgVoteResp: raft.MsgVoteResp,
-		pb.MsgHeartbeat: raft.MsgHeartbeat, pb.MsgHeartbeatResp: raft.MsgHeartbeatResp, pb.MsgSnap: raft.MsgSnap,
+		pb.MsgApp:           raft.MsgApp,
+		pb.MsgAppResp:       raft.MsgAppResp,
+		pb.MsgVote:          raft.MsgVote,
+		pb.MsgVoteResp:      raft.MsgVoteResp,
+		pb.MsgHeartbeat:     raft.MsgHeartbeat,
+		pb.MsgHeartbeatResp: raft.MsgHeartbeatResp,
+		pb.MsgSnap:          raft.MsgSnap,
 	}
 	roles = map[lib.StateType]raft.Role{
 		lib.StateFollower: raft.Follower, lib.StateCandidate: raft.Candidate, lib.StateLeader: raft.Leader,
@@ -73,7 +78,8 @@ func (c *cluster) packet(m *pb.Message) raft.Packet {
 	p := raft.Packet{Message: raft.Message{
 		Type: types[m.GetType()], From: id(m.GetFrom()), To: id(m.GetTo()), Term: raft.Term(m.GetTerm()),
 		LogTerm: raft.Term(m.GetLogTerm()), Reject: m.GetReject(), Index: raft.Index(m.GetIndex()),
-		Entries: raft.Index(len(m.GetEntries())), Commit: raft.Index(m.GetCommit()), RejectHint: raft.Index(m.GetRejectHint()),
+		Entries: raft.Index(len(m.GetEntries())), Commit: raft.Index(m.GetCommit()),
+		RejectHint: raft.Index(m.GetRejectHint()),
 	}}
 	if p.Type == 0 {
 		c.t.Fatalf("the spec has no message %v", m)
@@ -119,7 +125,8 @@ func (c *cluster) read(i raft.ID) {
 	status := s.Status()
 	to := &c.state.Server[i]
 	*to = raft.Server{
-		Term: raft.Term(status.GetTerm()), Vote: id(status.GetVote()), Lead: id(status.Lead), Role: roles[status.RaftState],
+		Term: raft.Term(status.GetTerm()), Vote: id(status.GetVote()), Lead: id(status.Lead),
+		Role:   roles[status.RaftState],
 		Commit: raft.Index(status.GetCommit()), Applied: raft.Index(status.Applied),
 	}
 	for voter := range status.Config.Voters.IDs() {

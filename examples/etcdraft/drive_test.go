@@ -55,7 +55,9 @@ func TestDrive(t *testing.T) {
 						c.servers[id].Tick()
 						return c.do(id, nil)
 					},
-					"Propose": func(c *cluster, id raft.ID) error { return c.do(id, c.servers[id].Propose([]byte("data"))) },
+					"Propose": func(c *cluster, id raft.ID) error {
+						return c.do(id, c.servers[id].Propose([]byte("data")))
+					},
 					"ProposeConfChange": func(c *cluster, id, member raft.ID) error {
 						change := pb.ConfChange{Type: pb.ConfChangeAddNode.Enum(), NodeId: new(uint64(member) + 1)}
 						if c.state.Server[id].Voters.Has(member) {

@@ -68,7 +68,8 @@ func (s *system) change(i uint8, to connectivity8) (channel connectivity8) {
 }
 
 func TestChannel(t *testing.T) {
-	modeltest.Drive(t, model.Define("channel", "the state of a channel with two connections", spec), modeltest.Adapter[*system, State]{
+	def := model.Define("channel", "the state of a channel with two connections", spec)
+	modeltest.Drive(t, def, modeltest.Adapter[*system, State]{
 		Timeout: 5 * time.Minute, // only a hang reaches it
 		New:     func(_ testing.TB, s State) *system { return &system{State: s} },
 		Do:      modeltest.Steps{"Change": (*system).change},

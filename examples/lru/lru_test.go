@@ -39,7 +39,8 @@ func spec(*model.Config) *model.Spec[State] {
 			model.Act1("Open", model.Below[Key]("key", keys), func(s *State, k Key) bool {
 				return !s.has(k)
 			}, func(s *State, k Key) { s.Fresh.Push(k) }).By("caller"),
-			model.Act("Expire", func(s *State) bool { return !s.Fresh.Empty() }, func(s *State) { s.Fresh.Pop() }).By("timer"),
+			model.Act("Expire", func(s *State) bool { return !s.Fresh.Empty() }, func(s *State) { s.Fresh.Pop() }).
+				By("timer"),
 		},
 	}
 }

@@ -33,12 +33,20 @@ func spec(*model.Config) *model.Spec[State] {
 	return &model.Spec[State]{
 		Init: []State{{}},
 		Actions: []model.Action[State]{
-			model.Act1("Watch", key, func(s *State, k Key) bool { return s.Tree.Has(k) }, func(s *State, k Key) { s.Watched.Add(k) }).By("watcher"),
-			model.Act1("Insert", key, func(*State, Key) bool { return true }, func(s *State, k Key) { s.Next.Add(k); s.Changed.Add(k) }).By("writer"),
+			model.Act1("Watch", key, func(s *State, k Key) bool { return s.Tree.Has(k) },
+				func(s *State, k Key) { s.Watched.Add(k) }).By("watcher"),
+			model.Act1("Insert", key, func(*State, Key) bool { return true }, func(s *State, k Key) {
+				s.Next.Add(k)
+				s.Changed.Add(k)
+			}).By("writer"),
 			model.Act("DeletePrefix", func(s *State) bool { return !s.Next.Empty() },
 				func(s *State) { s.Changed, s.Next = s.Changed.Union(s.Next), Keys{} }).By("writer"),
 			model.Act("Commit", func(*State) bool { return true },
-				func(s *State) { s.Tree, s.Watched, s.Changed = s.Next, s.Watched.Minus(s.Changed), Keys{} }).By("writer"),
+				func(s *State) {
+					s.Tree = s.Next
+					s.Watched = s.Watched.Minus(s.Changed)
+					s.Changed = Keys{}
+				}).By("writer"),
 		},
 	}
 }
@@ -68,7 +76,8 @@ func (s *system) read() (r State) {
 }
 
 func TestTree(t *testing.T) {
-	modeltest.Drive(t, model.Define("tree", "a tree whose keys can be watched", spec), modeltest.Adapter[*system, State]{
+	def := model.Define("tree", "a tree whose keys can be watched", spec)
+	modeltest.Drive(t, def, modeltest.Adapter[*system, State]{
 		Timeout: 5 * time.Minute, // only a hang reaches it
 		New:     func(testing.TB, State) *system { s := &system{Tree: iradix.New[int]()}; s.begin(); return s },
 		Do: modeltest.Steps{

@@ -6,7 +6,9 @@ import (
 )
 
 func TestChoose(t *testing.T) {
-	all := []reproduction{{name: "disk", bug: "HDDS-1", quick: true}, {name: "disk-restart", bug: "HDDS-1"}, {name: "diskless"}}
+	all := []reproduction{
+		{name: "disk", bug: "HDDS-1", quick: true}, {name: "disk-restart", bug: "HDDS-1"}, {name: "diskless"},
+	}
 	for args, want := range map[string]string{
 		"":                 "disk disk-restart diskless",
 		"disk":             "disk disk-restart",

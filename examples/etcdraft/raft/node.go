@@ -51,7 +51,10 @@ const (
 )
 
 func (t MessageType) String() string {
-	return [...]string{"", "MsgApp", "MsgAppResp", "MsgVote", "MsgVoteResp", "MsgHeartbeat", "MsgHeartbeatResp", "MsgSnap"}[t]
+	return [...]string{
+		"", "MsgApp", "MsgAppResp", "MsgVote", "MsgVoteResp", "MsgHeartbeat", "MsgHeartbeatResp",
+		"MsgSnap",
+	}[t]
 }
 
 // response reports whether messages of this type are answers. A server ignores those of
@@ -137,9 +140,11 @@ func (r *node) send(m Message) {
 // as long as the term.
 func (r *node) reset(term Term) {
 	if r.Term != term {
-		r.Term, r.Vote = term, None
+		r.Term = term
+		r.Vote = None
 	}
-	r.Lead, r.Pending = None, 0
+	r.Lead = None
+	r.Pending = 0
 	r.Granted.Clear()
 	r.Rejected.Clear()
 	clear(r.progress)
@@ -148,20 +153,27 @@ func (r *node) reset(term Term) {
 // becomeFollower makes the server a follower in a term. lead is None if the leader is unknown.
 func (r *node) becomeFollower(term Term, lead ID) {
 	r.reset(term)
-	r.Lead, r.Role = lead, Follower
+	r.Lead = lead
+	r.Role = Follower
 }
 
 // campaign starts an election in the next term. The server sends its own vote to itself, as the
 // library does. The caller checks that it is promotable.
 func (r *node) campaign() {
 	r.reset(r.Term + 1)
-	r.Vote, r.Role = r.id, Candidate
+	r.Vote = r.id
+	r.Role = Candidate
 	story.Say(r.Server, r.id, "starts an election for term %d", r.Term)
 	for id := range r.Voters.All() {
 		if id == r.id {
 			r.send(Message{Type: MsgVoteResp, To: id})
 		} else {
-			r.send(Message{Type: MsgVote, To: id, Index: r.log.last(), LogTerm: r.log.term(r.log.last())})
+			r.send(Message{
+				Type:    MsgVote,
+				To:      id,
+				Index:   r.log.last(),
+				LogTerm: r.log.term(r.log.last()),
+			})
 		}
 	}
 }
@@ -174,7 +186,8 @@ func (r *node) promotable() bool { return r.Role != Leader && r.Voters.Has(r.id)
 // after its last one.
 func (r *node) becomeLeader() {
 	r.reset(r.Term)
-	r.Lead, r.Role = r.id, Leader
+	r.Lead = r.id
+	r.Role = Leader
 	story.Say(r.Server, r.id, "becomes the leader of term %d", r.Term)
 	last := r.log.last()
 	for id := range r.Voters.All() {
@@ -285,7 +298,8 @@ func (r *node) bcastHeartbeat() {
 
 // Values of the argument evenIfEmpty of maybeSendAppend.
 const (
-	sendIfEmpty     = true // without entries, the message still carries the commit index, or probes the log
+	// Without entries, the message still carries the commit index, or probes the log.
+	sendIfEmpty     = true
 	onlyWithEntries = false
 )
 
@@ -308,7 +322,14 @@ func (r *node) maybeSendAppend(to ID, evenIfEmpty bool) bool {
 		count = min(count, 1)
 	}
 	prev := pr.Next - 1
-	r.send(Message{Type: MsgApp, To: to, Index: prev, LogTerm: r.log.term(prev), Entries: count, Commit: r.Commit})
+	r.send(Message{
+		Type:    MsgApp,
+		To:      to,
+		Index:   prev,
+		LogTerm: r.log.term(prev),
+		Entries: count,
+		Commit:  r.Commit,
+	})
 	if pr.Replicate {
 		pr.Next += count // without waiting for the answer
 	} else if count > 0 {
@@ -326,7 +347,8 @@ func (r *node) maybeSendSnapshot(to ID) bool {
 		return false
 	}
 	pr.Snapshot = true
-	pr.Replicate, pr.Paused = false, false
+	pr.Replicate = false
+	pr.Paused = false
 	last := r.Snapshot
 	pr.Next = last + 1
 	pr.SentCommit = last // a snapshot has only committed entries, so it also carries a commit index
@@ -390,9 +412,12 @@ func (r *node) step(m Message, entries Log) {
 func (r *node) handleVote(m Message) {
 	// The server may repeat its vote. It casts a new one only if it has not voted and knows no
 	// leader of this term.
-	free := r.Vote == m.From || r.Vote == None && r.Lead == None
+	undecided := r.Vote == None && r.Lead == None
+	free := r.Vote == m.From || undecided
 	last := r.log.last()
-	upToDate := m.LogTerm > r.log.term(last) || m.LogTerm == r.log.term(last) && m.Index >= last
+	lastTerm := r.log.term(last)
+	asLongInSameTerm := m.LogTerm == lastTerm && m.Index >= last
+	upToDate := m.LogTerm > lastTerm || asLongInSameTerm
 	r.send(Message{Type: MsgVoteResp, To: m.From, Reject: !free || !upToDate})
 	if free && upToDate {
 		r.Vote = m.From
@@ -431,7 +456,14 @@ func (r *node) handleAppendEntries(m Message, entries Log) {
 		// The hint is the last entry that may match, which saves the leader from stepping back one
 		// entry at a time.
 		hint, term := r.findConflictByTerm(min(m.Index, r.log.last()), m.LogTerm)
-		r.send(Message{Type: MsgAppResp, To: m.From, Index: m.Index, Reject: true, RejectHint: hint, LogTerm: term})
+		r.send(Message{
+			Type:       MsgAppResp,
+			To:         m.From,
+			Index:      m.Index,
+			Reject:     true,
+			RejectHint: hint,
+			LogTerm:    term,
+		})
 		return
 	}
 	last := m.Index + m.Entries
@@ -515,7 +547,10 @@ func (r *node) acknowledged(from ID, i Index) {
 	}
 	awaitsSnapshot := pr.Snapshot && pr.Match < r.Snapshot
 	if !pr.Replicate && !awaitsSnapshot {
-		pr.Replicate, pr.Snapshot, pr.Paused = true, false, false // Progress.BecomeReplicate
+		// Progress.BecomeReplicate.
+		pr.Replicate = true
+		pr.Snapshot = false
+		pr.Paused = false
 		pr.Next = pr.Match + 1
 	}
 	if r.maybeCommit() {
@@ -539,14 +574,18 @@ func (pr *Progress) maybeDecrTo(rejected, hint Index) bool {
 		if rejected <= pr.Match { // acknowledged since
 			return false
 		}
-		pr.Next, pr.Replicate = pr.Match+1, false // probe from the last known match
+		// Probe from the last known match.
+		pr.Next = pr.Match + 1
+		pr.Replicate = false
 	} else {
 		if pr.Next-1 != rejected { // not the answer to the current probe
 			return false
 		}
-		pr.Next = max(min(rejected, hint+1), pr.Match+1) // step back, but not into what is acknowledged
+		// Step back, but not into what is acknowledged.
+		pr.Next = max(min(rejected, hint+1), pr.Match+1)
 	}
-	pr.SentCommit = min(pr.SentCommit, pr.Next-1) // the server cannot have committed entries that it lacks
+	// The server cannot have committed entries that it lacks.
+	pr.SentCommit = min(pr.SentCommit, pr.Next-1)
 	pr.Paused = false
 	return true
 }

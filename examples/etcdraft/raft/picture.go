@@ -8,7 +8,8 @@ import (
 // committed are drawn as open boxes.
 func (r *rules) picture(p *story.Picture, s *State) {
 	for id := range ID(r.servers + r.spares) {
-		n, log := &s.Server[id], Log(s.Log[id][:])
+		n := &s.Server[id]
+		log := Log(s.Log[id][:])
 		p.Row(id.String())
 		switch {
 		case n.Role != Leader:

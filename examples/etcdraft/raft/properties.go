@@ -23,12 +23,15 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 	}
 	return []model.Property[State]{
 		model.Always("ElectionSafety", func(s *State) bool {
-			return servers.Every(func(id ID) bool { return s.Server[id].Role != Leader || s.Leader[s.Server[id].Term] == id })
+			return servers.Every(func(id ID) bool {
+				return s.Server[id].Role != Leader || s.Leader[s.Server[id].Term] == id
+			})
 		}).Doc("a term has at most one leader", story.Violated("a term has two leaders")),
 		model.EveryStep("LeaderAppendOnly", func(s, t *State) bool {
 			for id := range r.servers + r.spares {
 				before, after := &s.Server[id], &t.Server[id]
-				keepsLeading := before.Role == Leader && after.Role == Leader && before.Term == after.Term
+				keepsLeading := before.Role == Leader && after.Role == Leader &&
+					before.Term == after.Term
 				if keepsLeading && log(s, id).agreed(log(t, id)) < log(s, id).last() {
 					return false
 				}
@@ -51,7 +54,9 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 		}).Doc("after a change of leaders, entries of both can be committed"),
 		model.Reachable("AllCommitted", func(s *State) bool {
 			// The spare servers, which come last, need not join.
-			return servers.Every(func(id ID) bool { return int(id) >= r.servers || s.Server[id].Commit > 0 })
+			return servers.Every(func(id ID) bool {
+				return int(id) >= r.servers || s.Server[id].Commit > 0
+			})
 		}).Doc("an entry can be committed on all servers"),
 	}
 }
@@ -59,7 +64,8 @@ func (r *rules) properties(servers model.Param[ID]) []model.Property[State] {
 // committedAfterOtherLeader reports whether a server is a leader that has committed an entry of its
 // own term, in a log whose first entry is from another server.
 func (s *State) committedAfterOtherLeader(id ID) bool {
-	n, log := &s.Server[id], Log(s.Log[id][:])
+	n := &s.Server[id]
+	log := Log(s.Log[id][:])
 	if n.Role != Leader || n.Commit == 0 {
 		return false
 	}

@@ -62,7 +62,8 @@ func TestScenarios(t *testing.T) {
 		t.Run(want.scenario, func(t *testing.T) {
 			r := modeltest.Search(t, Definition, model.Selection{Scenario: want.scenario, Fix: []string{"on"}})
 			if !r.Passed() || !r.Exhausted || r.Pruned > 0 {
-				t.Errorf("got passed %v, exhausted %v and %d states cut, want a complete pass", r.Passed(), r.Exhausted, r.Pruned)
+				t.Errorf("got passed %v, exhausted %v and %d states cut, want a complete pass",
+					r.Passed(), r.Exhausted, r.Pruned)
 			}
 			if r.Distinct != want.distinct || r.Generated != want.generated || r.Depth != want.depth {
 				t.Errorf("got %d distinct, %d generated, depth %d, want %+v", r.Distinct, r.Generated, r.Depth, want)

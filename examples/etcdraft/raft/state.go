@@ -52,8 +52,12 @@ func (p Packet) String() string { return fmt.Sprintf("%v to %v: %v", p.From, p.T
 // apply committed entries.
 func (r *rules) node(s *State, id ID) node {
 	return node{
-		Server: &s.Server[id], id: id, log: s.Log[id][:], progress: s.Progress[id][:r.servers+r.spares],
-		single: r.singleEntry, compacts: r.snapshots,
+		Server:   &s.Server[id],
+		id:       id,
+		log:      s.Log[id][:],
+		progress: s.Progress[id][:r.servers+r.spares],
+		single:   r.singleEntry,
+		compacts: r.snapshots,
 	}
 }
 
@@ -65,8 +69,9 @@ func (r *rules) node(s *State, id ID) node {
 func (r *rules) settle(s *State, n *node) {
 	for {
 		toItself := r.sendAll(s, n)
-		committed := n.Commit // the messages to itself may raise it; the next round applies the rest
-		if !r.lateChanges {   // otherwise a separate action applies membership changes
+		// The messages to itself may raise it; the next round applies the rest.
+		committed := n.Commit
+		if !r.lateChanges { // otherwise a separate action applies membership changes
 			s.applyChanges(n, committed)
 		}
 		for i := range toItself.Len() {
@@ -151,7 +156,8 @@ func (r *rules) send(s *State, n *node, m *Message) {
 func (s *State) Send(p Packet, room int) {
 	// Log needs no comparison: a leader only appends to its log, so the sender, the term and the
 	// last entry determine it.
-	if s.Network.Len() < room && !s.Network.Any(func(q Packet) bool { return q.Message == p.Message }) {
+	sameMessage := func(q Packet) bool { return q.Message == p.Message }
+	if s.Network.Len() < room && !s.Network.Any(sameMessage) {
 		s.Network.Add(p)
 	}
 }
@@ -166,7 +172,8 @@ func (s *State) Forget() {
 		case p.Term < to.Term,
 			p.Type == MsgVoteResp && to.Role != Candidate,
 			(p.Type == MsgAppResp || p.Type == MsgHeartbeatResp) && to.Role != Leader,
-			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match: // acknowledged before
+			// Acknowledged before.
+			p.Type == MsgAppResp && !p.Reject && p.Index < s.Progress[p.To][p.From].Match:
 			return true
 		}
 		return false

@@ -19,17 +19,27 @@ func TestReading(t *testing.T) {
 		{"mc", `{"searches": [{"distinct": 288, "generated": 1146, "exhausted": true}]}`, readMC, counts{288, 1146}},
 		{"mc stops early", `{"searches": [{"distinct": 288, "generated": 1146}]}`, readMC, counts{}},
 		{"mc fails", "mc: no such spec\n", readMC, counts{}},
-		{"spin", "State-vector 20 byte, depth reached 10, errors: 0\n      288 states, stored\n\t     288 nominal states (stored-atomic)\n" +
-			"      858 states, matched\n     1146 transitions (= stored+matched)\n        0 atomic steps\n", readSPIN, counts{288, 1146}},
+		{"spin",
+			"State-vector 20 byte, depth reached 10, errors: 0\n      288 states, stored\n" +
+				"\t     288 nominal states (stored-atomic)\n" +
+				"      858 states, matched\n     1146 transitions (= stored+matched)\n        0 atomic steps\n",
+			readSPIN, counts{288, 1146}},
 		{"spin finds an error", "State-vector 20 byte, depth reached 10, errors: 1\n      288 states, stored\n" +
 			"     1146 transitions (= stored+matched)\n", readSPIN, counts{}},
-		{"rumur", "\t 200 states explored in 0s, with 800 rules fired and 3 states in the queue.\n\nStatus:\n\n\tNo error found.\n\n" +
-			"State Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{288, 1146}},
+		{"rumur",
+			"\t 200 states explored in 0s, with 800 rules fired and 3 states in the queue.\n\n" +
+				"Status:\n\n\tNo error found.\n\n" +
+				"State Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{288, 1146}},
 		{"rumur finds an error",
-			"Status:\n\n\t1 error(s) found.\n\nState Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n", readRumur, counts{}},
-		{"tlc", "Progress(5): 1,000 states generated (9 s/min), 200 distinct states found (9 ds/min), 14 states left on queue.\n" +
-			"1146 states generated, 288 distinct states found, 0 states left on queue.\n", readTLC, counts{288, 1146}},
-		{"tlc stops early", "1146 states generated, 288 distinct states found, 12 states left on queue.\n", readTLC, counts{}},
+			"Status:\n\n\t1 error(s) found.\n\nState Space Explored:\n\n\t288 states, 1145 rules fired in 0s.\n",
+			readRumur, counts{}},
+		{"tlc",
+			"Progress(5): 1,000 states generated (9 s/min), " +
+				"200 distinct states found (9 ds/min), 14 states left on queue.\n" +
+				"1146 states generated, 288 distinct states found, 0 states left on queue.\n",
+			readTLC, counts{288, 1146}},
+		{"tlc stops early",
+			"1146 states generated, 288 distinct states found, 12 states left on queue.\n", readTLC, counts{}},
 		{"stateright", "Checking. states=100, unique=50, depth=3\nDone. states=1146, unique=288, depth=11, sec=1\n",
 			readStateright, counts{288, 1146}},
 		{"stateright stops early", "Checking. states=100, unique=50, depth=3\n", readStateright, counts{}},
@@ -65,9 +75,10 @@ func TestMedians(t *testing.T) {
 
 // fake returns a peer that runs a shell script, whose output has the format of Stateright.
 func fake(name, script string) peer {
-	return peer{name: name, checkInstalled: always, read: readStateright, build: func(*workspace, benchModel) ([]string, error) {
-		return []string{"sh", "-c", script}, nil
-	}}
+	return peer{name: name, checkInstalled: always, read: readStateright,
+		build: func(*workspace, benchModel) ([]string, error) {
+			return []string{"sh", "-c", script}, nil
+		}}
 }
 
 // TestPairs compares shell scripts instead of checkers.
@@ -91,9 +102,11 @@ func TestPairs(t *testing.T) {
 		{"equal", []peer{fake("twin", "echo Done. states=30, unique=12")},
 			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"}, "round 2 of 2", false},
 		{"counts steps differently", []peer{fake("twin", "echo Done. states=40, unique=12")},
-			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 40"}, "twin counts 40 generated states, mc 30", false},
+			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 40"},
+			"twin counts 40 generated states, mc 30", false},
 		{"another graph", []peer{fake("twin", "echo Done. states=30, unique=13")},
-			[]string{"| two-phase 4 | mc | 12 | 30"}, "twin has 13 distinct states, mc has 12: not the same graph, not compared", true},
+			[]string{"| two-phase 4 | mc | 12 | 30"},
+			"twin has 13 distinct states, mc has 12: not the same graph, not compared", true},
 		{"fails", []peer{fake("twin", "echo out of memory >&2; exit 3")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: exit status 3: out of memory", true},
 		{"says nothing", []peer{fake("twin", "echo hello")},
@@ -101,7 +114,8 @@ func TestPairs(t *testing.T) {
 		{"says that it lacks the model", []peer{fake("twin", "exit 77")},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: twin: skipped: it does not have the model", false},
 		{"absent", []peer{absent, fake("twin", "echo Done. states=30, unique=12")},
-			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"}, "absent: skipped: it is not installed", false},
+			[]string{"| two-phase 4 | mc | 12 | 30", "| two-phase 4 | twin | 12 | 30"},
+			"absent: skipped: it is not installed", false},
 		{"no twin of the model", []peer{other},
 			[]string{"| two-phase 4 | mc | 12 | 30"}, "two-phase 4: mc, round 2 of 2", false},
 	} {

@@ -34,7 +34,8 @@ func run() int {
 
 	list := models
 	if *quick {
-		list, *rounds = quickModels, 1
+		list = quickModels
+		*rounds = 1
 	}
 	list, modelsErr := chooseModels(list, *which)
 	chosen, peersErr := choosePeers(*names)
@@ -94,7 +95,8 @@ func choosePeers(names string) (chosen []peer, err error) {
 	for name := range strings.SplitSeq(names, ",") {
 		i := slices.IndexFunc(peers, func(p peer) bool { return p.name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("-peers %s: no such peer; have %s", name, strings.Join(peerNames(), ", "))
+			return nil, fmt.Errorf("-peers %s: no such peer; have %s",
+				name, strings.Join(peerNames(), ", "))
 		}
 		chosen = append(chosen, peers[i])
 	}
@@ -139,7 +141,8 @@ func (w *workspace) runTool(folder, tool string, args ...string) (string, error)
 	c.Dir = folder
 	out, err := c.CombinedOutput()
 	if err != nil {
-		return "", fmt.Errorf("%s %s: %w: %s", tool, strings.Join(args, " "), err, lastLine(string(out)))
+		return "", fmt.Errorf("%s %s: %w: %s", tool, strings.Join(args, " "), err,
+			lastLine(string(out)))
 	}
 	return string(out), nil
 }

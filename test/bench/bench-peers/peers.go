@@ -47,7 +47,8 @@ var peers = []peer{
 	{"spin-dfs", installed("spin", "gcc"), nil, buildDepthFirstSPIN, readSPIN},
 	{"rumur", installed("rumur", "gcc"), []string{"rumur", "--version"}, buildRumur, readRumur},
 	{"tlc", inEnvironment("BENCH_TLC"), nil, external("BENCH_TLC"), readTLC},
-	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"), readStateright},
+	{"stateright", inEnvironment("BENCH_STATERIGHT"), nil, external("BENCH_STATERIGHT"),
+		readStateright},
 }
 
 // always is the function checkInstalled of a peer that is always present.
@@ -86,7 +87,10 @@ func inEnvironment(name string) func(*workspace) error {
 func mcCommand(flags ...string) func(*workspace, benchModel) ([]string, error) {
 	return func(w *workspace, m benchModel) ([]string, error) {
 		set := fmt.Sprintf("%s=%d", m.setting, m.size)
-		return append([]string{w.mc, "check", "--quiet", "--out", "json=-", "--spec", m.spec, "--set", set}, flags...), nil
+		args := []string{
+			w.mc, "check", "--quiet", "--out", "json=-", "--spec", m.spec, "--set", set,
+		}
+		return append(args, flags...), nil
 	}
 }
 
@@ -111,7 +115,8 @@ func buildBreadthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
 // large enough.
 func buildDepthFirstSPIN(w *workspace, m benchModel) ([]string, error) {
 	command, err := buildSPIN(w, m, "-O2", "-DNOBOUNDCHECK", "-DNOFAIR", "-DNOCOMP")
-	return append(command, "-E", "-n", fmt.Sprint("-w", m.tableBits), fmt.Sprint("-m", m.depth)), err
+	flags := []string{"-E", "-n", fmt.Sprint("-w", m.tableBits), fmt.Sprint("-m", m.depth)}
+	return append(command, flags...), err
 }
 
 // buildSPIN compiles a search for safety that stores complete states, without partial-order
@@ -121,17 +126,20 @@ func buildSPIN(w *workspace, m benchModel, gccFlags ...string) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := w.runTool(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", filepath.Join(w.bench, m.file+".pml")); err != nil {
+	source := filepath.Join(w.bench, m.file+".pml")
+	if _, err := w.runTool(folder, "spin", fmt.Sprint("-DN=", m.size), "-a", source); err != nil {
 		return nil, err
 	}
-	_, err = w.runTool(folder, "gcc", append(gccFlags, "-march=native", "-DNOREDUCE", "-DSAFETY", "-o", "pan", "pan.c")...)
+	_, err = w.runTool(folder, "gcc",
+		append(gccFlags, "-march=native", "-DNOREDUCE", "-DSAFETY", "-o", "pan", "pan.c")...)
 	return []string{filepath.Join(folder, "pan")}, err
 }
 
 // spinCounts matches the counts of SPIN, which counts the initial state as a
 // transition.
 var spinCounts = regexp.MustCompile(
-	`(?s)errors: 0\s+(?P<distinct>\d+) states, stored.*?(?P<generated>\d+) transitions \(= stored\+matched\)`)
+	`(?s)errors: 0\s+(?P<distinct>\d+) states, ` +
+		`stored.*?(?P<generated>\d+) transitions \(= stored\+matched\)`)
 
 func readSPIN(output string) (counts, error) { return parseCounts(spinCounts, output) }
 
@@ -154,15 +162,21 @@ func buildRumur(w *workspace, m benchModel) ([]string, error) {
 	if err := os.WriteFile(filepath.Join(folder, "twin.m"), text, 0o644); err != nil {
 		return nil, err
 	}
-	if _, err := w.runTool(folder, "rumur", "--output", "twin.c", "--threads", "1", "--symmetry-reduction", "off",
-		"--deadlock-detection", "off", "--pack-state", "off", "--set-capacity", fmt.Sprint(256<<20), "twin.m"); err != nil {
+	args := []string{
+		"--output", "twin.c", "--threads", "1", "--symmetry-reduction", "off",
+		"--deadlock-detection", "off", "--pack-state", "off",
+		"--set-capacity", fmt.Sprint(256 << 20), "twin.m",
+	}
+	if _, err := w.runTool(folder, "rumur", args...); err != nil {
 		return nil, err
 	}
-	_, err = w.runTool(folder, "gcc", "-std=c11", "-O3", "-march=native", "-o", "twin", "twin.c", "-lpthread", "-latomic")
+	_, err = w.runTool(folder, "gcc", "-std=c11", "-O3", "-march=native", "-o", "twin", "twin.c",
+		"-lpthread", "-latomic")
 	return []string{filepath.Join(folder, "twin")}, err
 }
 
-var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(?P<distinct>\d+) states, (?P<generated>\d+) rules fired in`)
+var rumurCounts = regexp.MustCompile(`(?s)No error found\..*?(?P<distinct>\d+) states, ` +
+	`(?P<generated>\d+) rules fired in`)
 
 func readRumur(output string) (counts, error) {
 	c, err := parseCounts(rumurCounts, output)
@@ -175,14 +189,18 @@ func readRumur(output string) (counts, error) {
 func external(variable string) func(*workspace, benchModel) ([]string, error) {
 	return func(_ *workspace, m benchModel) ([]string, error) {
 		// The first argument after the script becomes $0, and the others "$@".
-		return []string{"sh", "-c", os.Getenv(variable) + ` "$@"`, variable, m.spec, fmt.Sprint(m.size)}, nil
+		return []string{
+			"sh", "-c", os.Getenv(variable) + ` "$@"`, variable, m.spec, fmt.Sprint(m.size),
+		}, nil
 	}
 }
 
 var (
 	tlcCounts = regexp.MustCompile(
-		`(?P<generated>[\d,]+) states generated, (?P<distinct>[\d,]+) distinct states found, 0 states left on queue`)
-	staterightCounts = regexp.MustCompile(`Done\. states=(?P<generated>\d+), unique=(?P<distinct>\d+)`)
+		`(?P<generated>[\d,]+) states generated, (?P<distinct>[\d,]+) distinct states found, ` +
+			`0 states left on queue`)
+	staterightCounts = regexp.MustCompile(
+		`Done\. states=(?P<generated>\d+), unique=(?P<distinct>\d+)`)
 )
 
 func readTLC(output string) (counts, error) { return parseCounts(tlcCounts, output) }
@@ -200,7 +218,8 @@ func parseCounts(pattern *regexp.Regexp, output string) (counts, error) {
 	var errs []error
 	last := all[len(all)-1]
 	number := func(group string) uint64 {
-		n, err := strconv.ParseUint(strings.ReplaceAll(last[pattern.SubexpIndex(group)], ",", ""), 10, 64)
+		digits := strings.ReplaceAll(last[pattern.SubexpIndex(group)], ",", "")
+		n, err := strconv.ParseUint(digits, 10, 64)
 		errs = append(errs, err)
 		return n
 	}

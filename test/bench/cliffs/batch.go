@@ -26,14 +26,18 @@ func batch(c *model.Config) *model.Spec[Batch] {
 			model.Act1("Work", model.Below[uint8]("job", 7),
 				func(s *Batch, j uint8) bool { return s.Done[j] < n },
 				func(s *Batch, j uint8) { s.Done[j]++ }).Fair(model.Weak),
-			model.Act("Cancel", func(s *Batch) bool { return *s == Batch{} }, func(s *Batch) { s.Cancelled = true }).When(cancel),
+			model.Act("Cancel", func(s *Batch) bool { return *s == Batch{} },
+				func(s *Batch) { s.Cancelled = true }).When(cancel),
 		},
 		Properties: []model.Property[Batch]{model.Eventually("Finishes", finished)},
-		Optional:   []model.Property[Batch]{model.Eventually("Cancels", func(s *Batch) bool { return s.Cancelled })},
-		Terminal:   finished,
+		Optional: []model.Property[Batch]{
+			model.Eventually("Cancels", func(s *Batch) bool { return s.Cancelled }),
+		},
+		Terminal: finished,
 	}
 	for i := range uint8(switches) {
-		spec.Actions = append(spec.Actions, model.Act(fmt.Sprint("Switch", i), finished, func(s *Batch) { s.Light = i + 1 }))
+		spec.Actions = append(spec.Actions,
+			model.Act(fmt.Sprint("Switch", i), finished, func(s *Batch) { s.Light = i + 1 }))
 	}
 	if c.Bool("constraint", false, "a cancelled batch is outside the constraint") {
 		spec.Constraint = func(s *Batch) bool { return !s.Cancelled }

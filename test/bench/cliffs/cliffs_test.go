@@ -84,16 +84,19 @@ var cliffs = []struct {
 	base    command // to compare with; by its memory, if the measure is the disk
 	limit   float64 // if there is no base
 }{
-	{"liveness-memory", 1.15, memory, command{args: "dials --max-memory 160MiB", states: 1_953_126}, command{}, 160 * mib},
+	{"liveness-memory", 1.15, memory,
+		command{args: "dials --max-memory 160MiB", states: 1_953_126}, command{}, 160 * mib},
 	{"timeout", 1.5, wall, command{args: "miner --timeout 1s", code: 12, states: 1401}, command{}, 1},
 	{"interrupt", 1.5, wall, command{args: "miner", code: 12, states: 1401, interrupt: true}, command{}, 1},
 	{
 		"long-trace", 14, cpu, command{args: "counter", code: 12, states: 24_001},
 		command{args: "counter --set limit=3000", code: 12, states: 3001}, 0,
 	},
-	{"symmetry", 0.2, cpu, command{args: "voters --symmetry", states: 1287}, command{args: "voters", states: 1_679_616}, 0},
+	{"symmetry", 0.2, cpu, command{args: "voters --symmetry", states: 1287},
+		command{args: "voters", states: 1_679_616}, 0},
 	{"rebuild", 1.6, cpu, command{args: "jobs --property NeverAllDone", code: 12, states: 2_097_152}, jobsSearch, 0},
-	{"fair-bag", 1.5, cpu, command{args: "mail", states: 390_625}, command{args: "mail --set array=true", states: 390_625}, 0},
+	{"fair-bag", 1.5, cpu, command{args: "mail", states: 390_625},
+		command{args: "mail --set array=true", states: 390_625}, 0},
 	{"six-properties", 9, cpu, sixClients, oneClient, 0},
 	{"six-memory", 1.4, memory, sixClients, oneClient, 0},
 	{
@@ -105,14 +108,16 @@ var cliffs = []struct {
 		command{args: "batch --property Cancels", code: 13, states: 823_543}, 0,
 	},
 	{"nothing-pruned", 1.1, cpu, command{args: "batch --set constraint=true", states: 823_543}, wholeBatch, 0},
-	{"pruned-early", 1.15, cpu, command{args: "batch --set constraint=true,cancel=true", code: 20, states: 823_543}, wholeBatch, 0},
+	{"pruned-early", 1.15, cpu,
+		command{args: "batch --set constraint=true,cancel=true", code: 20, states: 823_543}, wholeBatch, 0},
 	{"files-small", 3, cpu, jobsSearch.onDisk(), jobsSearch, 0},
 	{"files-wide", 3, cpu, wideSearch.onDisk(), wideSearch, 0},
 	{"files-bytes", 3, disk, wideSearch.onDisk(), wideSearch, 0},
 	{"files-deep", 6, cpu, deepSearch.onDisk(), deepSearch, 0},
 	{
 		"files-memory", 1.15, memory,
-		command{args: "deep --set ticks=3000 --checkpoint states --max-memory 64MiB", states: 4_801_600}, command{}, 64 * mib,
+		command{args: "deep --set ticks=3000 --checkpoint states --max-memory 64MiB", states: 4_801_600},
+		command{}, 64 * mib,
 	},
 }
 
@@ -163,7 +168,8 @@ func (c command) run(b *testing.B) usage {
 		b.Fatalf("%s: got no search: %v\n%s", c.args, err, &stderr)
 	}
 	if code, states := cmd.ProcessState.ExitCode(), d.Searches[0].Distinct; code != c.code || states != c.states {
-		b.Fatalf("%s: got exit code %d and %d states, want %d and %d\n%s", c.args, code, states, c.code, c.states, &stderr)
+		b.Fatalf("%s: got exit code %d and %d states, want %d and %d\n%s",
+			c.args, code, states, c.code, c.states, &stderr)
 	}
 	u.memory = peakMemory(b, cmd.Dir)
 	return u
