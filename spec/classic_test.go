@@ -14,11 +14,11 @@ import (
 )
 
 func TestClassicFixes(t *testing.T) {
-	for _, e := range []*model.Definition{dekker.Definition, handshake.Definition} {
-		if r := modeltest.Search(t, e, model.Selection{}); !r.Has(result.Failed) {
-			t.Errorf("%s: got no violation without the fix", e.Name)
+	for _, def := range []*model.Definition{dekker.Definition, handshake.Definition} {
+		if r := modeltest.Search(t, def, model.Selection{}); !r.Has(result.Failed) {
+			t.Errorf("%s: got no violation without the fix", def.Name)
 		}
-		modeltest.Holds(t, e, model.Selection{Fix: []string{"on"}})
+		modeltest.Holds(t, def, model.Selection{Fix: []string{"on"}})
 	}
 }
 
@@ -43,8 +43,8 @@ func TestRingCounts(t *testing.T) {
 		{"large-steps", 3, 211}, {"large-steps", 4, 2_473}, {"large-steps", 5, 36_481},
 		{"small-steps", 3, 1_183}, {"small-steps", 4, 25_129},
 	}) {
-		on := model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}}
-		r := modeltest.Search(t, ring.Definition, on)
+		sel := model.Selection{Scenario: c.scenario, Set: map[string]any{"procs": c.procs}}
+		r := modeltest.Search(t, ring.Definition, sel)
 		if r.Distinct != c.spin-1 || !r.Exhausted {
 			t.Errorf("%s, %d processes: got %d states, want %d", c.scenario, c.procs, r.Distinct, c.spin-1)
 		}

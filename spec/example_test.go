@@ -13,7 +13,7 @@ import (
 
 // This example checks a property of Dekker's algorithm, without and with its fix.
 func Example() {
-	i := slices.IndexFunc(spec.All, func(e *model.Definition) bool { return e.Name == "dekker" })
+	i := slices.IndexFunc(spec.All, func(def *model.Definition) bool { return def.Name == "dekker" })
 	for _, fix := range []string{"off", "on"} {
 		m, err := spec.All[i].Machine(model.Selection{Fix: []string{fix}})
 		if err != nil {

@@ -10,9 +10,9 @@ import (
 // TestSpecs looks for errors in the code of the specs. Without MC_LONG=1, it takes some of the
 // small ones.
 func TestSpecs(t *testing.T) {
-	for _, e := range testenv.Sample(3, All) {
-		if e.Bugs == nil || !testenv.Short() {
-			t.Run(e.Name, func(t *testing.T) { modeltest.Vet(t, e) })
+	for _, def := range testenv.Sample(3, All) {
+		if def.Bugs == nil || !testenv.Short() {
+			t.Run(def.Name, func(t *testing.T) { modeltest.Vet(t, def) })
 		}
 	}
 }

@@ -32,8 +32,8 @@ func TestDrive(t *testing.T) {
 		{"joining", map[string]any{"late-changes": false}},
 	} {
 		t.Run(row.scenario, func(t *testing.T) {
-			on := model.Selection{Scenario: row.scenario, Set: row.set, Fix: []string{"on"}}
-			m, err := raft.Definition.Machine(on)
+			sel := model.Selection{Scenario: row.scenario, Set: row.set, Fix: []string{"on"}}
+			m, err := raft.Definition.Machine(sel)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,7 +43,7 @@ func TestDrive(t *testing.T) {
 			}
 			modeltest.Drive(t, raft.Definition, modeltest.Adapter[*cluster, raft.State]{
 				Timeout: 5 * time.Minute, // only a hang reaches it
-				On:      on,
+				On:      sel,
 				New: func(t testing.TB, initial raft.State) *cluster {
 					servers := 3                                  // in all scenarios, with those that may join
 					room, _ := strconv.Atoi(settings["messages"]) // the value of an integer setting

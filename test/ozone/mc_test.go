@@ -45,17 +45,19 @@ func mc(t *testing.T, args ...string) string {
 // counterexample returns the steps that mc check prints now for a property, as modeltest.Replay
 // takes them. For a lasso, steps[loop:] repeat forever; otherwise loop is -1. It ends the test if
 // there is no trace.
-func counterexample(t *testing.T, e *model.Definition, on model.Selection, property string) (steps []string, loop int) {
+func counterexample(
+	t *testing.T, def *model.Definition, sel model.Selection, property string,
+) (steps []string, loop int) {
 	t.Helper()
-	args := []string{"check", e.Name, "--property", property}
-	if on.Scenario != "" {
-		args = append(args, "--scenario", on.Scenario)
+	args := []string{"check", def.Name, "--property", property}
+	if sel.Scenario != "" {
+		args = append(args, "--scenario", sel.Scenario)
 	}
-	for _, name := range slices.Sorted(maps.Keys(on.Set)) {
-		args = append(args, "--set", fmt.Sprint(name, "=", on.Set[name]))
+	for _, name := range slices.Sorted(maps.Keys(sel.Set)) {
+		args = append(args, "--set", fmt.Sprint(name, "=", sel.Set[name]))
 	}
-	if len(on.Fix) > 0 {
-		args = append(args, "--fix", strings.Join(on.Fix, ","))
+	if len(sel.Fix) > 0 {
+		args = append(args, "--fix", strings.Join(sel.Fix, ","))
 	}
 	t.Log("mc", strings.Join(args, " "))
 	file := filepath.Join(t.TempDir(), "result.json")

@@ -12,7 +12,7 @@ import (
 func TestNeverThere(t *testing.T) {
 	there := System{Has: [maxProcs]uint8{1}}
 	there.Moving[1][0] = 1
-	e := model.Define("chandy-lamport", "", func(c *model.Config) *model.Spec[State] {
+	def := model.Define("chandy-lamport", "", func(c *model.Config) *model.Spec[State] {
 		s := build(c)
 		s.Constraint = func(s *State) bool { return s.Has != there.Has || s.Net[1][0].Index(Token) < 0 }
 		s.Properties = []model.Property[State]{
@@ -23,5 +23,5 @@ func TestNeverThere(t *testing.T) {
 		}
 		return s
 	})
-	modeltest.Holds(t, e, model.Selection{})
+	modeltest.Holds(t, def, model.Selection{})
 }
