@@ -28,7 +28,8 @@ func start(cmd *exec.Cmd) (kill func(), err error) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = new(syscall.SysProcAttr)
 	}
-	cmd.SysProcAttr.Setpgid, cmd.SysProcAttr.Pgid = true, leader.Process.Pid
+	cmd.SysProcAttr.Setpgid = true
+	cmd.SysProcAttr.Pgid = leader.Process.Pid
 	if err := cmd.Start(); err != nil {
 		kill()
 		return nil, err

@@ -11,7 +11,8 @@ import (
 
 // Comments are the comments in the source of a spec that readers of its results need.
 type Comments struct {
-	Story     string            // the package comment from its second paragraph up to its first heading
+	// Story is the package comment from its second paragraph up to its first heading.
+	Story     string
 	Fields    map[string]string // by type and field, such as State.Locked
 	Functions map[string]string // by name, without a receiver; "" if several have the name
 }

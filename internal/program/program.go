@@ -13,7 +13,8 @@ import (
 // Hash returns a hash of the running executable, or random text if the file cannot be read. On
 // systems other than Linux, call it early, before a new build can replace the file.
 var Hash = sync.OnceValue(func() string {
-	f, err := os.Open("/proc/self/exe") // the file that is running, even if its name now belongs to another one
+	// This is the file that is running, even if its name now belongs to another one.
+	f, err := os.Open("/proc/self/exe")
 	if err != nil {
 		path, _ := os.Executable()
 		f, err = os.Open(path)
@@ -22,7 +23,8 @@ var Hash = sync.OnceValue(func() string {
 		return rand.Text()
 	}
 	defer f.Close()
-	h := crc32.New(crc32.MakeTable(crc32.Castagnoli)) // a secure hash would take longer than most searches
+	// A secure hash would take longer than most searches.
+	h := crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	if _, err := io.Copy(h, f); err != nil {
 		return rand.Text()
 	}

@@ -10,7 +10,10 @@ import (
 // addressRoom returns how many more bytes the process may map under its resource limits.
 func addressRoom() int64 {
 	var all, data unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_AS, &all) != nil || unix.Getrlimit(unix.RLIMIT_DATA, &data) != nil {
+	if unix.Getrlimit(unix.RLIMIT_AS, &all) != nil {
+		return unlimited
+	}
+	if unix.Getrlimit(unix.RLIMIT_DATA, &data) != nil {
 		return unlimited
 	}
 	if min(all.Cur, data.Cur) >= unlimited {

@@ -78,7 +78,9 @@ func (m *Monitor) NewAutomaton() *Automaton {
 // Bytes estimates the memory of a.
 func (a *Automaton) Bytes() int64 {
 	const copies = 6 // in the slice and the map, which both grow by doubling, and as garbage
-	return int64(len(a.states))*copies*int64(reflect.TypeFor[decision]().Size()) + int64(len(a.cache))*int64(reflect.TypeFor[cached]().Size())
+	stateBytes := int64(len(a.states)) * int64(reflect.TypeFor[decision]().Size())
+	cacheBytes := int64(len(a.cache)) * int64(reflect.TypeFor[cached]().Size())
+	return copies*stateBytes + cacheBytes
 }
 
 // Begin returns, for each case, the automaton state after reading an initial state with the values
@@ -186,7 +188,9 @@ func (a *Automaton) combine(op operator, s, t State) State {
 	case x.obligation.rank() > y.obligation.rank():
 		y = decision{without: t, with: t}
 	}
-	return a.remember(key, a.decide(x.obligation, a.combine(op, x.without, y.without), a.combine(op, x.with, y.with)))
+	without := a.combine(op, x.without, y.without)
+	with := a.combine(op, x.with, y.with)
+	return a.remember(key, a.decide(x.obligation, without, with))
 }
 
 // decide returns the state for the [decision] with the given fields, and creates it if it is new.
@@ -200,7 +204,8 @@ func (a *Automaton) decide(obligation *term, without, with State) State {
 	s, known := a.stateOf[d]
 	if !known {
 		s = State(len(a.states))
-		a.states, a.stateOf[d] = append(a.states, d), s
+		a.states = append(a.states, d)
+		a.stateOf[d] = s
 	}
 	return s
 }
@@ -223,7 +228,8 @@ func (a *Automaton) recall(key *cached) bool {
 func (a *Automaton) remember(key cached, result State) State {
 	a.misses++
 	if a.misses > len(a.cache) && len(a.cache) < mostCache {
-		a.cache, a.misses = make([]cached, 4*len(a.cache)), 0
+		a.cache = make([]cached, 4*len(a.cache))
+		a.misses = 0
 	}
 	key.result = result
 	*a.slot(&key) = key

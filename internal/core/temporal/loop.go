@@ -121,7 +121,8 @@ func (l *Loop) Narrow(g Guess) (keep func(Values) bool, open Obligations) {
 		if d.op != always {
 			continue
 		}
-		open, possible = d.bit, l.prune(possible&^d.bit, d.outer, true)
+		open = d.bit
+		possible = l.prune(possible&^d.bit, d.outer, true)
 		if !agrees(possible) {
 			break
 		}

@@ -10,7 +10,8 @@ type Element[T any] struct {
 // and omitting its Removed elements gives after. It keeps a longest common subsequence. Of equal
 // elements, the first leaves and the last is new, as in a queue.
 func Align[T comparable](before, after []T) (merged []Element[T]) {
-	common := make([][]int, len(before)+1) // common[i][j] is the length of that sequence for before[i:] and after[j:]
+	// common[i][j] is the length of that sequence for before[i:] and after[j:].
+	common := make([][]int, len(before)+1)
 	for i := len(before); i >= 0; i-- {
 		common[i] = make([]int, len(after)+1)
 		for j := len(after) - 1; j >= 0 && i < len(before); j-- {
@@ -23,11 +24,15 @@ func Align[T comparable](before, after []T) (merged []Element[T]) {
 	for i, j := 0, 0; i < len(before) || j < len(after); {
 		switch {
 		case i < len(before) && common[i+1][j] == common[i][j]:
-			merged, i = append(merged, Element[T]{Value: before[i], Removed: true}), i+1
+			merged = append(merged, Element[T]{Value: before[i], Removed: true})
+			i++
 		case i < len(before) && before[i] == after[j]:
-			merged, i, j = append(merged, Element[T]{Value: before[i]}), i+1, j+1
+			merged = append(merged, Element[T]{Value: before[i]})
+			i++
+			j++
 		default:
-			merged, j = append(merged, Element[T]{Value: after[j], Added: true}), j+1
+			merged = append(merged, Element[T]{Value: after[j], Added: true})
+			j++
 		}
 	}
 	return merged

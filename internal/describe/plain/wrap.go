@@ -40,7 +40,8 @@ func Break(s string, firstWidth, width int, separators ...string) (lines []strin
 			end = breakPoint(s, end, append(separators, " "))
 		}
 		rest := strings.TrimLeft(s[end:], " ")
-		lines, s = append(lines, s[:len(s)-len(rest)]), rest
+		lines = append(lines, s[:len(s)-len(rest)])
+		s = rest
 		if s == "" {
 			return lines
 		}
