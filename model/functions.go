@@ -29,9 +29,11 @@ func arrays[A arrayOfLength1To64[T], T any](n int, values []T, once bool) (all [
 				continue
 			}
 			old := a[at]
-			a[at], used[i] = v, true
+			a[at] = v
+			used[i] = true
 			fill(at + 1)
-			a[at], used[i] = old, false
+			a[at] = old
+			used[i] = false
 		}
 	}
 	fill(0)

@@ -309,7 +309,8 @@ func TestKnownBugs(t *testing.T) {
 	// has to say so.
 	b.open(serve(t, "all", "node-health", "--fix", "recheck-heartbeat-age"), 1400)
 	b.until(`[...document.querySelectorAll("#known tr")].some(row => row.textContent.startsWith("HDDS-17067.4") &&
-		row.cells[1].textContent === "✗ found" && row.cells[2].textContent === "✓ not found with the report's patch added")`)
+		row.cells[1].textContent === "✗ found" &&
+		row.cells[2].textContent === "✓ not found with the report's patch added")`)
 }
 
 // TestOpensWithFix checks mc explore SPEC --fix on. Its verdict must be about the bug, and not
@@ -336,7 +337,8 @@ func TestCure(t *testing.T) {
 	b.click("#fix")
 	b.until(`document.querySelector("#verdict.good") && ` +
 		`document.querySelector("#instead")?.getBoundingClientRect().top < innerHeight`)
-	b.until(`([...document.querySelectorAll("#instead button")].find(e => e.textContent.includes("puts c1 into"))?.click(),
+	b.until(`([...document.querySelectorAll("#instead button")]
+		.find(e => e.textContent.includes("puts c1 into"))?.click(),
 		!document.querySelector("#instead"))`)
 	b.until(`!document.querySelector("#stage .picture .bad")`)
 }
@@ -388,7 +390,9 @@ func TestNoStaleVerdict(t *testing.T) {
 	b.until(`document.querySelector("#verdict.good")`)
 	// This listener runs right after the page's own, before any response can arrive.
 	valueOf[bool](b,
-		`addEventListener("hashchange", () => { window.shown = $("verdict").className + ": " + $("answer").textContent }),
+		`addEventListener("hashchange", () => {
+			window.shown = $("verdict").className + ": " + $("answer").textContent
+		}),
 		$("set Scenario").value = "ozone-2.2.1", $("set Scenario").dispatchEvent(new Event("change"))`)
 	b.until(`window.shown`)
 	if got := valueOf[string](b, `window.shown`); !strings.HasPrefix(got, "answer: Searching") {
@@ -420,12 +424,15 @@ func TestStepsWithoutStory(t *testing.T) {
 // before.
 func TestOwnPath(t *testing.T) {
 	b := browser(t)
-	steps := "&step=StreamInit(writer=w1)&step=AppendMidPutBlock(writer=w1)&step=Crash&step=Restart&step=ApplyBegin&step=ApplyBegin"
+	steps := "&step=StreamInit(writer=w1)&step=AppendMidPutBlock(writer=w1)" +
+		"&step=Crash&step=Restart&step=ApplyBegin&step=ApplyBegin"
 	b.open(explorer(t)+"#spec=bcsid-map&scenario=putblock-with-raft&initial=0"+steps, 1400)
 	b.until(`document.querySelectorAll(".step").length === 7 && !document.querySelector("#verdict.bad")`)
 	b.click("#more summary")
-	b.until(`([...document.querySelectorAll("#possible button")].find(e => e.textContent.includes("updateBCSID"))?.click(),
-		document.querySelector("#verdict.bad")?.textContent.includes("Step 7 of your own path violates NoApplyFailure"))`)
+	b.until(`([...document.querySelectorAll("#possible button")]
+		.find(e => e.textContent.includes("updateBCSID"))?.click(),
+		document.querySelector("#verdict.bad")?.textContent
+			.includes("Step 7 of your own path violates NoApplyFailure"))`)
 }
 
 // TestAuthor uses the page as the author of a spec without drawing code does.
