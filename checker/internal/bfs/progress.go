@@ -10,7 +10,9 @@ import (
 // currentProgress returns the progress. It can be called at any time.
 func (s *search) currentProgress() engine.Progress {
 	p := *s.progress.Load()
-	p.Distinct, p.Memory, p.Elapsed = uint64(s.set.Known()), s.bytes(), time.Since(s.started)
+	p.Distinct = uint64(s.set.Known())
+	p.Memory = s.bytes()
+	p.Elapsed = time.Since(s.started)
 	for _, w := range s.workers {
 		p.Generated += w.publishedGenerated.Load()
 	}

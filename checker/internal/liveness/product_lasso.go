@@ -40,7 +40,8 @@ func (x *product) stepsTo(position int) int {
 // states works backwards, and picks one of the arrival's paths for which satisfied completes a
 // violation. Such a path must exist.
 func (x *product) states(p prefix, satisfied temporal.Obligations) []stateID {
-	states, node := make([]stateID, p.steps+1), p.end
+	states := make([]stateID, p.steps+1)
+	node := p.end
 	states[p.steps] = x.state(node)
 	for i := p.steps - 1; i >= 0; i-- {
 		to := x.at(node)
@@ -49,7 +50,8 @@ func (x *product) states(p prefix, satisfied temporal.Obligations) []stateID {
 			isPredecessor := from.caseIndex == to.caseIndex && x.g.hasEdge(from.state, to.state)
 			if isPredecessor && x.automaton.Suffice(x.next(a.automatonState, to.state), satisfied) {
 				satisfied = x.automaton.Before(a.automatonState, x.nodeValues(node), satisfied)
-				states[i], node = from.state, a.node
+				states[i] = from.state
+				node = a.node
 				break
 			}
 		}
@@ -74,7 +76,8 @@ func (g *Graph) hasEdge(from, to stateID) bool {
 // enough for a violation.
 func (x *product) shortenPrefix(l *lassoSearch) temporal.Obligations {
 	best := l.best
-	loop, enough := best.loop, x.needed[best.prefix.end]
+	loop := best.loop
+	enough := x.needed[best.prefix.end]
 	indexInLoop := map[nodeID]int{}
 	for i, node := range loop {
 		indexInLoop[node] = i
@@ -86,12 +89,18 @@ func (x *product) shortenPrefix(l *lassoSearch) temporal.Obligations {
 		if p.steps >= best.steps() || x.ctx.Err() != nil {
 			break
 		}
-		if stay := x.stutteringAfter(a); l.component[a.node] != 0 && stay.Accepted() && !l.conditions.mustLeave(l.g, x.state(a.node)) {
-			*best, enough = lasso{prefix: p}, stay.Satisfied()
+		stay := x.stutteringAfter(a)
+		violates := l.component[a.node] != 0 && stay.Accepted()
+		if violates && !l.conditions.mustLeave(l.g, x.state(a.node)) {
+			*best = lasso{prefix: p}
+			enough = stay.Satisfied()
 			break
 		}
-		if i, onLoop := indexInLoop[a.node]; onLoop && p.steps+len(loop) < best.steps() && x.automaton.Suffice(a.automatonState, satisfied) {
-			*best, enough = lasso{prefix: p, loop: slices.Concat(loop[i+1:], loop[:i+1])}, satisfied
+		i, onLoop := indexInLoop[a.node]
+		isShorter := onLoop && p.steps+len(loop) < best.steps()
+		if isShorter && x.automaton.Suffice(a.automatonState, satisfied) {
+			*best = lasso{prefix: p, loop: slices.Concat(loop[i+1:], loop[:i+1])}
+			enough = satisfied
 		}
 	}
 	return enough
@@ -109,5 +118,6 @@ func (x *product) stutteringAfter(a arrival) temporal.Loop {
 // must be set.
 func (x *product) badPrefix() *machine.Behaviour {
 	last := len(x.arrivals.items) - 1
-	return x.g.finiteBehaviour(x.states(prefix{steps: x.stepsTo(last), end: x.arrivals.items[last].node}, 0))
+	p := prefix{steps: x.stepsTo(last), end: x.arrivals.items[last].node}
+	return x.g.finiteBehaviour(x.states(p, 0))
 }

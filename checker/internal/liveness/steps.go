@@ -28,13 +28,15 @@ func (c *check) checkSteps() error {
 func (c *check) dropSatisfyingSteps() error {
 	g := c.g
 	c.nodeEdges = g.derive()
-	w, only := g.m.NewWorker(), []int{c.index}
+	w := g.m.NewWorker()
+	only := []int{c.index}
 	from, to := g.m.NewState(), g.m.NewState()
 	var targets []seen.Ref
 	var labels []machine.Label
 	for state := range c.searched.roots {
 		g.set.Read(seen.Ref(state), from)
-		targets, labels = targets[:0], labels[:0]
+		targets = targets[:0]
+		labels = labels[:0]
 		for target, class := range edges(g, state) {
 			g.set.Read(seen.Ref(target), to)
 			found, evalErr := w.CheckStep(from, to, only)
@@ -42,7 +44,8 @@ func (c *check) dropSatisfyingSteps() error {
 				return evalErr
 			}
 			if found < 0 {
-				targets, labels = append(targets, seen.Ref(target)), append(labels, g.classes[class].label)
+				targets = append(targets, seen.Ref(target))
+				labels = append(labels, g.classes[class].label)
 			}
 		}
 		c.nodeEdges.append(state, targets, labels)

@@ -27,13 +27,15 @@ func (w *walker) choose() int {
 	for len(w.choices) > 0 {
 		choice := w.pickWeighted()
 		position := w.choices[choice]
-		if inConstraint, evalErr := w.Evaluator.InConstraint(w.Batch.State(position)); inConstraint || evalErr != nil {
+		inConstraint, evalErr := w.Evaluator.InConstraint(w.Batch.State(position))
+		if inConstraint || evalErr != nil {
 			// If Constraint has failed, the walk goes there too: expanding the state then records
 			// the spec error.
 			return position
 		}
 		w.Pruned++
-		w.choices, w.weights = slices.Delete(w.choices, choice, choice+1), slices.Delete(w.weights, choice, choice+1)
+		w.choices = slices.Delete(w.choices, choice, choice+1)
+		w.weights = slices.Delete(w.weights, choice, choice+1)
 	}
 	return -1
 }
@@ -45,7 +47,8 @@ func (w *walker) pickWeighted() int {
 	for _, weight := range w.weights {
 		total += weight
 	}
-	k, n := 0, w.random.Uint64N(total)
+	k := 0
+	n := w.random.Uint64N(total)
 	for n >= w.weights[k] {
 		n -= w.weights[k]
 		k++
@@ -59,9 +62,11 @@ func (w *walker) weigh() {
 	const maxHalvings = 7
 	const maxWeight = 1 << (2 * maxHalvings) // so the least weight is 1
 	// The seeds differ, so that an action and a label with the same number get independent results.
-	actionSeed, instanceSeed := w.weightSeed, ^w.weightSeed
+	actionSeed := w.weightSeed
+	instanceSeed := ^w.weightSeed
 	w.weights = w.weights[:0]
-	actions, action := w.sim.m.Actions, 0
+	actions := w.sim.m.Actions
+	action := 0
 	for _, i := range w.choices {
 		label := w.Batch.Labels[i]
 		// The choices are ordered by action.

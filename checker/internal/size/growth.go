@@ -78,7 +78,8 @@ func measureGrowth(fields []*field, depth int, visitLevel func(int, func([]byte)
 	var growing []*candidate
 	for _, f := range fields {
 		for i, n := range f.numbers() {
-			growing = append(growing, &candidate{number: n, field: f, isLength: f.Collection && i == 0})
+			isLength := f.Collection && i == 0
+			growing = append(growing, &candidate{number: n, field: f, isLength: isLength})
 		}
 	}
 	for third := 1; third <= thirds && len(growing) > 0; third++ {
