@@ -163,15 +163,15 @@ var specErrors = []struct {
 		}},
 	{"property that names a member", "property First: depends on a certain member of a symmetric set",
 		func(s spec, bad bool, l *line) {
-			_ = l.here() &&
-				s.ask(model.Always("First", func(s *S) bool { return !bad || s.In.Len() != 1 || s.In.Has(0) }))
+			_ = l.here() && s.ask(model.Always("First", func(s *S) bool {
+				return !bad || s.In.Len() != 1 || s.In.Has(0)
+			}))
 		}},
 	{"action that is never enabled", "action Burst is never enabled in the default scenario",
 		func(s spec, bad bool, l *line) {
-			_ = l.here() &&
-				s.act(model.Act("Burst", func(s *S) bool {
-					return s.N == 7 || !bad && s.N == 2
-				}, func(s *S) { s.N = 3 }))
+			_ = l.here() && s.act(model.Act("Burst", func(s *S) bool {
+				return s.N == 7 || !bad && s.N == 2
+			}, func(s *S) { s.N = 3 }))
 		}},
 	{"witness that is not reached", "Ten is never reached in the default scenario", func(s spec, bad bool, l *line) {
 		_ = l.here() && s.ask(model.Reachable("Ten", func(s *S) bool { return s.N == 10 || !bad }))
