@@ -115,8 +115,8 @@ type Change struct {
 	Remove bool
 }
 
-// node is a server while it handles one input. Its methods are those of the library's type raft,
-// and have their names.
+// node is a server while it handles one input. Its methods model the methods of the library's
+// type raft, and have the same names.
 type node struct {
 	*Server
 	id       ID
