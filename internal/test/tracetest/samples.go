@@ -1,19 +1,23 @@
-package traces
+// Package tracetest has sample traces for the tests of packages traces and report, and compares
+// their output with golden files.
+package tracetest
 
 import (
 	"fmt"
 	"slices"
+	"testing"
 
 	"mc/internal/core/machine"
 	"mc/internal/core/narration"
 	"mc/internal/core/setting"
 	"mc/internal/core/source"
+	"mc/model"
 	"mc/model/result"
 )
 
-// handmade returns a trace of a small replicated store with all kinds of arrows: said or derived,
+// Handmade returns a trace of a small replicated store with all kinds of arrows: said or derived,
 // within a step, received twice or never, and by the same or another lane.
-func handmade() *result.Trace {
+func Handmade() *result.Trace {
 	t := &result.Trace{
 		Spec: "store", Property: "ReplicasAgree", Kind: machine.Invariant,
 		Shortest: true, Verdict: result.Violated, Loop: -1,
@@ -90,9 +94,9 @@ func handmade() *result.Trace {
 	return t
 }
 
-// lasso returns a behaviour in which one client is served repeatedly and the other one
+// Lasso returns a behaviour in which one client is served repeatedly and the other one
 // never.
-func lasso() *result.Trace {
+func Lasso() *result.Trace {
 	t := &result.Trace{
 		Spec: "lock", Property: "FirstIsServed", Meaning: "a client that waits is served", Verdict: result.Violated,
 		Lanes: []string{"client 0", "client 1", "server"}, Loop: 2,
@@ -118,16 +122,16 @@ func lasso() *result.Trace {
 	return t
 }
 
-// stutter returns a behaviour that stops.
-func stutter() *result.Trace {
-	t := lasso()
+// Stutter returns a behaviour that stops.
+func Stutter() *result.Trace {
+	t := Lasso()
 	t.Steps, t.Arrows = t.Steps[:3], nil
 	return t
 }
 
-// faulty returns a trace that ends in a spec error.
-func faulty() *result.Trace {
-	t := handmade()
+// Faulty returns a trace that ends in a spec error.
+func Faulty() *result.Trace {
+	t := Handmade()
 	t.Property, t.Meaning, t.Verdict = "", "", ""
 	t.Steps, t.Arrows = t.Steps[:3], nil
 	t.EvalError = "action Append(key=c): sequence is full: the capacity is 3 at store.go:17"
@@ -136,7 +140,7 @@ func faulty() *result.Trace {
 
 // hostile returns a trace with labels that could affect terminals, graphs or layouts.
 func hostile() *result.Trace {
-	t := handmade()
+	t := Handmade()
 	evil := []string{
 		"\x1b[31mred\x1b[0m", "a\nb\tc\r", "\u202egnp.exe\u2066",
 		"\"><b>&amp;</b>\\N\\\"", "]]>{}|<x>", "\xff\xfe", "\u009b31m",
@@ -177,72 +181,24 @@ func hostile() *result.Trace {
 	return t
 }
 
+// initialOnly returns a trace without steps.
 func initialOnly() *result.Trace {
-	t := handmade()
+	t := Handmade()
 	t.Steps, t.Lanes, t.Arrows = t.Steps[:1], nil, nil
 	return t
 }
 
-// searches returns searches with a search for each way in which one can end.
-func searches() []result.Search {
-	newResult := func(property string, kind machine.Kind, v result.Verdict, t *result.Trace) result.Result {
-		r := result.Result{Property: property, Kind: kind, Verdict: v, Trace: t}
-		if t != nil {
-			t.Property, t.Kind, t.Verdict = property, kind, v
-			r.Meaning, r.Steps = t.Meaning, len(t.Steps)-1
-		}
-		return r
+// Samples returns all sample traces, by the names of their golden files.
+func Samples(t testing.TB) map[string]*result.Trace {
+	return map[string]*result.Trace{
+		"die-hard": search(t, machineOf(t, "die-hard", model.Selection{}), "Solved"),
+		"two-phase": search(t,
+			machineOf(t, "two-phase", model.Selection{Set: map[string]any{"rms": "2"}}), "AllCommit"),
+		"store":   Handmade(),
+		"lasso":   Lasso(),
+		"stutter": Stutter(),
+		"fault":   Faulty(),
+		"hostile": hostile(),
+		"initial": initialOnly(),
 	}
-	reached := handmade()
-	reached.Meaning = "a write is answered"
-	counts := []result.Count{
-		{Action: "Write", Steps: 1204}, {Action: "Append", Steps: 1}, {Action: "Crash"},
-	}
-	bounded := newResult("NothingLost", machine.Invariant, result.Holds, nil)
-	bounded.Pruned, bounded.Meaning = 1204, "no write disappears"
-	return []result.Search{
-		{
-			Spec: "store", Bug: "STORE-17", Config: handmade().Config,
-			Results: []result.Result{
-				newResult("ReplicasAgree", machine.Invariant, result.Violated, handmade()), bounded,
-				newResult("Answered", machine.Witness, result.Reachable, reached),
-				newResult("Impossible", machine.Witness, result.Unreachable, nil),
-			},
-			Counts: result.Counts{Distinct: 288, Generated: 1146, Depth: 11, Pruned: 1204,
-				Exhausted: true, StateBytes: 24, Levels: []uint64{1, 12, 275}},
-			Seconds: 0.25, MemoryBytes: 1 << 20,
-			Actions: counts, NeverTaken: []string{"Crash"},
-		},
-		{
-			Spec:    "lock",
-			Results: []result.Result{explained(newResult("FirstIsServed", machine.LeadsTo, result.Violated, lasso()))},
-			Counts:  result.Counts{Distinct: 12, Generated: 40, Depth: 5}, Seconds: 61.5,
-		},
-		{
-			Spec: "store", Config: handmade().Config, EvalErrorTrace: faulty(),
-			Incomplete: "the memory of 1 GB is full",
-			Results:    []result.Result{newResult("ReplicasAgree", machine.Invariant, result.Incomplete, nil)},
-			Counts:     result.Counts{Distinct: 1, Generated: 1, Depth: 1},
-		},
-	}
-}
-
-// documentOf returns a document with an answer for each search.
-func documentOf(searches ...result.Search) *Document {
-	d := &Document{Exit: 12}
-	for _, s := range searches {
-		d.Answers = append(d.Answers, &result.Answer{Searches: []result.Search{s}})
-	}
-	return d
-}
-
-func explained(r result.Result) result.Result {
-	r.Explanation = &result.Explanation{
-		Neglected: []result.Neglect{
-			{Action: "Grant", Enabled: 2, States: 4, Conditions: []string{"WF(Grant)"}},
-			{Action: "Flush", Enabled: 4, States: 4},
-		},
-		Remedy: []string{"SF(Grant)"}, Tried: 2,
-	}
-	return r
 }

@@ -1,0 +1,35 @@
+package traces
+
+import (
+	"bytes"
+	"fmt"
+	"os/exec"
+	"strings"
+
+	"mc/internal/describe/plain"
+)
+
+// darkModeStyle is added to the SVG of Graphviz, whose colours cannot depend on the reader's
+// settings. It exchanges light and dark, but keeps the hues.
+const darkModeStyle = "<style>@media (prefers-color-scheme: dark) " +
+	"{ .graph { filter: invert(.92) hue-rotate(180deg) } }</style>\n"
+
+// Render turns a graph in the dot language into the contents of an image file. The format is "svg",
+// "png" or "pdf"; in a browser, SVG has a dark mode. Render runs the program dot of Graphviz, and
+// returns an error if that is not installed or fails.
+func Render(graph []byte, format string) ([]byte, error) {
+	cmd := exec.Command("dot", "-T"+format)
+	var stderr bytes.Buffer
+	cmd.Stdin = bytes.NewReader(graph)
+	cmd.Stderr = &stderr
+	image, err := cmd.Output()
+	if err != nil {
+		firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
+		const format = "dot, which is a part of Graphviz: %w: %s"
+		return nil, fmt.Errorf(format, err, plain.Escape(firstLine))
+	}
+	if format == "svg" {
+		image = bytes.Replace(image, []byte("</svg>"), []byte(darkModeStyle+"</svg>"), 1)
+	}
+	return image, nil
+}
