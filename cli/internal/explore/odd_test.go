@@ -97,6 +97,20 @@ func TestPage(t *testing.T) {
 	}
 }
 
+// TestPageOfInvalidSpec checks that a page is made without the search of a spec that has an error,
+// and that the page gets this error when it asks.
+func TestPageOfInvalidSpec(t *testing.T) {
+	about := story.About{Bug: "X-1", Bugs: []story.Bug{{ID: "X-1", Properties: []string{"Smal"}}}}
+	specs := []*model.Definition{counting("typo", func(*model.Spec[counter]) {}).With(about)}
+	if page := NewPage(t.Context(), specs, ""); len(page.Precomputed) != 1 {
+		t.Errorf("got %+v, want only the list of specs", page.Precomputed)
+	}
+	response := Respond(t.Context(), specs, []byte(`{"ask": "check", "spec": "typo"}`), func(uint64) {})
+	if !strings.Contains(string(response), "Smal") {
+		t.Errorf("got %s, want an error about Smal", response)
+	}
+}
+
 // null returns the path to a null in a response, apart from those that stand for a missing object.
 func null(response any) string {
 	switch v := response.(type) {
