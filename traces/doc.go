@@ -9,6 +9,7 @@
 //   - [Dot] draws traces as a graph, and [StateGraph] draws all states of a small search. Both
 //     return text in the dot language, which [Render] turns into an image.
 //   - [SVG] draws a trace as a sequence chart.
+//   - [CanDraw] reports whether a trace is short enough for Dot and SVG.
 //   - [ITF] returns a trace as JSON, for other tools.
 //
 // Specs may contain any text. Every format escapes it, so that it cannot change the structure of

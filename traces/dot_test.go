@@ -84,3 +84,35 @@ func TestDotKeepsBackslashes(t *testing.T) {
 		t.Errorf("it is drawn %d times, want 11", got)
 	}
 }
+
+func TestNilTrace(t *testing.T) {
+	for format, got := range map[string]string{
+		"Dot": Dot(nil), "Dot of nothing": Dot(), "SVG": SVG(nil), "ITF": ITF(nil),
+		"Steps": Steps(nil, nil, TextOptions{}), "Text": Text(nil, TextOptions{}),
+	} {
+		if got != "" {
+			t.Errorf("%s: got %q, want nothing", format, got)
+		}
+	}
+	if _, err := Render(nil, "png"); err == nil {
+		t.Error("got no error for an empty graph")
+	}
+}
+
+func TestLongTraceIsNotDrawn(t *testing.T) {
+	withLength := func(steps int) *result.Trace {
+		tr := tracetest.Handmade()
+		tr.Skipped = steps - tr.Length()
+		return tr
+	}
+	longest, tooLong := withLength(1000), withLength(1001)
+	if Dot(longest) == "" || SVG(longest) == "" {
+		t.Error("got no picture of 1,000 steps")
+	}
+	if Dot(tooLong) != "" || SVG(tooLong) != "" {
+		t.Error("got a picture of 1,001 steps")
+	}
+	if Dot(tooLong, longest, nil) != Dot(longest) {
+		t.Error("the traces that are left out change the graph")
+	}
+}

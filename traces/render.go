@@ -2,6 +2,7 @@ package traces
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -16,8 +17,11 @@ const darkModeStyle = "<style>@media (prefers-color-scheme: dark) " +
 
 // Render turns a graph in the dot language into the contents of an image file. The format is "svg",
 // "png" or "pdf"; in a browser, SVG has a dark mode. Render runs the program dot of Graphviz, and
-// returns an error if that is not installed or fails.
+// returns an error if that is not installed or fails, or if the graph is empty.
 func Render(graph []byte, format string) ([]byte, error) {
+	if len(graph) == 0 { // Graphviz would return an empty file
+		return nil, errors.New("there is no graph to render")
+	}
 	cmd := exec.Command("dot", "-T"+format)
 	var stderr bytes.Buffer
 	cmd.Stdin = bytes.NewReader(graph)
