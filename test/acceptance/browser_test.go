@@ -647,6 +647,74 @@ func TestOddSpecs(t *testing.T) {
 	}
 }
 
+// wide is the state of longSpecs.
+type wide struct{ N uint16 }
+
+// longSpecs returns a spec for each kind of trace, with more steps than the page shows. The fix
+// of each spec ends the counting early.
+func longSpecs() []*model.Definition {
+	const steps = 2000
+	define := func(name string, p model.Property[wide]) *model.Definition {
+		return model.Define(name, "counts far", func(c *model.Config) *model.Spec[wide] {
+			stops := c.Fix("stop", "stop at 5")
+			mayCount := func(s *wide) bool { return !stops || s.N < 5 }
+			count := func(s *wide) {
+				if name == "error" && s.N == steps {
+					panic("spilled")
+				}
+				s.N = (s.N + 1) % (steps + 1)
+			}
+			return &model.Spec[wide]{
+				Init:            []wide{{}},
+				Actions:         []model.Action[wide]{model.Act("Count", mayCount, count).Fair(model.Weak)},
+				Properties:      []model.Property[wide]{p},
+				IgnoreDeadlocks: true,
+			}
+		})
+	}
+	bug := story.Bug{ID: "LONG-1", Title: "it counts too far", Properties: []string{"P"}, Fix: []string{"on"}}
+	return []*model.Definition{
+		define("safety", model.Always("P", func(s *wide) bool { return s.N < steps })).
+			With(story.About{Bug: "LONG", Bugs: []story.Bug{bug}}),
+		define("lasso", model.Eventually("P", func(s *wide) bool { return s.N > steps })),
+		define("witness", model.Reachable("P", func(s *wide) bool { return s.N == steps })),
+		define("error", model.Always("P", func(*wide) bool { return true })),
+	}
+}
+
+// TestLongPaths checks that the page gives the verdict of a trace that is too long to show.
+func TestLongPaths(t *testing.T) {
+	b := browser(t)
+	url := serve(t, "long")
+	says := func(text string) {
+		t.Helper()
+		b.until(fmt.Sprintf(`document.querySelector("#answer")?.textContent.includes(%q)`, text))
+		b.until(`!document.querySelector(".searching")`)
+	}
+	for spec, verdict := range map[string]string{
+		"safety": "✗ P is violated", "LONG-1": "LONG-1 is found", "lasso": "✗ P is violated",
+		"witness": "✓ P is reachable", "error": "spilled",
+	} {
+		b.open(url+"#spec="+spec, 390)
+		says(verdict)
+		says("steps, too many to show or draw")
+		b.fits()
+		if valueOf[bool](b, `!!document.querySelector(".step, #chart, #alert")`) {
+			t.Errorf("%s: got steps, a chart or an error", spec)
+		}
+	}
+	for spec, verdict := range map[string]string{"safety": "✓ Nothing goes wrong", "LONG-1": "LONG-1 is not found"} {
+		b.open(url+"#spec="+spec, 390)
+		says("too many")
+		b.click("#fix")
+		says(verdict)
+	}
+	b.open(url+"#spec=safety&fix=on", 390)
+	says("✓ Nothing goes wrong")
+	b.click("#table a.bad") // the counterexample without the fix
+	says("Its trace has 2,000 steps")
+}
+
 // lamp is the state of the specs in TestHostile.
 type lamp struct{ On, Used bool }
 

@@ -67,7 +67,7 @@ func inBubble(f func()) {
 func specSets() map[string][]*model.Definition {
 	sets := map[string][]*model.Definition{
 		"": specs, "bad": badSpecs, "nil": {nil}, "all": spec.All,
-		"odd": oddSpecs(), "fixes": {flawedFixes},
+		"odd": oddSpecs(), "fixes": {flawedFixes}, "long": longSpecs(),
 	}
 	for i, label := range hostileLabels {
 		sets[fmt.Sprint("hostile-", i)] = []*model.Definition{hostileSpec(label)}

@@ -3,6 +3,7 @@ package explore
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -131,6 +132,27 @@ func null(response any) string {
 		}
 	}
 	return ""
+}
+
+// TestLongPathIsOmitted checks the responses for the longest path that the page shows, and for one
+// more step.
+func TestLongPathIsOmitted(t *testing.T) {
+	for steps, wantOmitted := range map[uint16]int{1000: 0, 1001: 1001} {
+		specs := []*model.Definition{counting("long", func(s *model.Spec[counter]) {
+			s.Actions[0] = model.Do("Next", func(s *counter) { s.N++ })
+			s.Properties[0] = model.Always("Small", func(s *counter) bool { return s.N < steps })
+		})}
+		c := NewPage(t.Context(), specs, "long").Precomputed[0].Response.(*CheckResult)
+		for _, path := range []*Path{c.First, c.Results[0].Path} {
+			if path.Omitted != wantOmitted || path.Omitted+len(path.Steps) != int(steps) {
+				t.Errorf("%d steps: got %d, and %d omitted", steps, len(path.Steps), path.Omitted)
+			}
+		}
+		draw := Request{Op: "draw", Spec: "long", Path: Path{Steps: slices.Repeat([]string{"Next"}, int(steps))}}
+		if _, err := draw.respond(t.Context(), specs, nil); (err != nil) != (wantOmitted > 0) {
+			t.Errorf("%d steps: got the error %v for a drawing", steps, err)
+		}
+	}
 }
 
 // TestMemory checks that a search of too many states ends.

@@ -70,10 +70,15 @@ function startView(spec, selection, bug = "") {
 	return {spec, bug, selection: {scenario: "", set: {}, fix: [], ...selection}, path: null, property: ""};
 }
 
-// viewOfPath returns the current view with a path that was found with the given fixes.
+// viewOfPath returns the current view with a path that was found with the given fixes. If the steps of the path are
+// omitted, the view names only its property.
 function viewOfPath(path, fix = view.selection.fix) {
-	return {...view, selection: {...view.selection, fix}, path, originalFix: null, step: null};
+	const shown = path?.omitted ? {path: null, property: path.property} : {path};
+	return {...view, selection: {...view.selection, fix}, ...shown, originalFix: null, step: null};
 }
+
+// lengthText returns the number of steps of a path, such as "3 steps".
+const lengthText = (path) => plural(path.omitted ?? path.steps.length, "step");
 
 // emptyPath returns the path that consists of the first initial state.
 const emptyPath = (property = "") => ({initial: 0, steps: [], loop: -1, property});
