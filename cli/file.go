@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -91,11 +92,12 @@ func (f *outputFile) createTemporary() (*os.File, error) {
 	return os.OpenFile(dir+name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }
 
-// write writes the file. Its error is an ioError that names the flag.
-func (f *outputFile) write(contents []byte) error {
+// write writes the file. Its error is an ioError that names the flag. The reader of a stream may
+// never take the contents, so write waits for a stream only until ctx ends.
+func (f *outputFile) write(ctx context.Context, contents []byte) error {
 	var err error
 	if f.stream != nil {
-		err = writeAndClose(f.stream, contents)
+		err = interruptible(ctx, func() error { return writeAndClose(f.stream, contents) })
 	} else {
 		err = f.replace(contents)
 	}
@@ -124,4 +126,13 @@ func (f *outputFile) replace(contents []byte) error {
 func writeAndClose(f *os.File, contents []byte) error {
 	_, err := f.Write(contents)
 	return cmp.Or(err, f.Close())
+}
+
+// appendToFile appends to a file, which it creates if necessary.
+func appendToFile(path string, contents []byte) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+	if err != nil {
+		return err
+	}
+	return writeAndClose(f, contents)
 }

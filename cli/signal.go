@@ -6,6 +6,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"mc/internal/core/supervise"
 )
 
 // SIGHUP and SIGPIPE, for which package syscall has no names in a browser.
@@ -46,4 +48,14 @@ func (a *app) untilSignal() context.Context {
 		os.Exit(exitSignal + int(second.(syscall.Signal)))
 	}()
 	return ctx
+}
+
+// interruptible calls f like [catchPanic]. If ctx ends first, it returns the cause at once. f then
+// runs until the process exits, so it must not create a file.
+func interruptible(ctx context.Context, f func() error) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	_, err := supervise.Isolate(ctx, func() (any, error) { return nil, catchPanic(f) })
+	return err
 }

@@ -94,7 +94,7 @@ func TestNilTrace(t *testing.T) {
 			t.Errorf("%s: got %q, want nothing", format, got)
 		}
 	}
-	if _, err := Render(nil, "png"); err == nil {
+	if _, err := Render(t.Context(), nil, "png"); err == nil {
 		t.Error("got no error for an empty graph")
 	}
 }

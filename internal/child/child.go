@@ -1,7 +1,8 @@
-// Package child starts processes that cannot outlive a test.
+// Package child starts processes that cannot outlive their parent.
 package child
 
 import (
+	"context"
 	"os/exec"
 	"sync"
 )
@@ -19,4 +20,23 @@ func Start(cmd *exec.Cmd) (kill func(), err error) {
 		return nil, err
 	}
 	return sync.OnceFunc(kill), nil
+}
+
+// Run starts cmd like [Start], and waits for it. If ctx ends first, Run kills the process and
+// returns the cause.
+func Run(ctx context.Context, cmd *exec.Cmd) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	kill, err := Start(cmd)
+	if err != nil {
+		return err
+	}
+	defer kill()
+	defer context.AfterFunc(ctx, kill)()
+	err = cmd.Wait()
+	if err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
 }
