@@ -22,7 +22,7 @@ var reproductions = slices.Concat(nodeHealth, bcsidMap, installSnapshot, appendW
 // A reproduction is an experiment on one release, and its control.
 type reproduction struct {
 	name    string  // selects it on the command line
-	bug     string  // "HDDS-17067", "finding-4", or "-" for a comparison of all steps
+	bug     string  // "HDDS-17067", "finding-4", or "-" if it shows none of mc's known bugs
 	program program // the Java program and the release that it runs on
 
 	// run fails the test unless the release behaves as mc predicts.

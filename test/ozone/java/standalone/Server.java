@@ -1,11 +1,16 @@
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -71,6 +76,31 @@ class Server extends BaseStateMachine {
 
   boolean leadsInOrAfter(long term) {
     return division.getInfo().isLeader() && term() >= term;
+  }
+
+  boolean isReadyLeader() {
+    return division.getInfo().isLeaderReady();
+  }
+
+  boolean isCandidate() {
+    return division.getInfo().isCandidate();
+  }
+
+  boolean follows(Server leader) {
+    return leader.division.getId().equals(division.getInfo().getLeaderId());
+  }
+
+  /** Returns when the server became a follower, a candidate or the leader. */
+  Instant roleStart() {
+    return Instant.now().minusMillis(division.getInfo().getRoleInfoProto().getRoleElapsedTimeMs());
+  }
+
+  /** Returns how long a pre-vote lasts at least, if it gets no reply. */
+  Duration preVoteTimeout() {
+    RaftProperties properties = division.getRaftServer().getProperties();
+    long request = Rpc.requestTimeout(properties).toLong(TimeUnit.MILLISECONDS);
+    long election = Rpc.timeoutMin(properties).toLong(TimeUnit.MILLISECONDS);
+    return Duration.ofMillis(Math.min(request, election));
   }
 
   RaftLog log() {
