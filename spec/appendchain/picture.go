@@ -3,7 +3,7 @@ package appendchain
 import "mc/model/story"
 
 // picture draws each log with the terms of its entries, and the requests that F has not answered.
-func picture(p *story.Picture, s *State) {
+func (r *rules) picture(p *story.Picture, s *State) {
 	for peer, server := range s.Servers {
 		p.Row(Peer(peer).String() + "'s log")
 		for i := Index(1); i <= server.Log.last(); i++ {
@@ -23,10 +23,10 @@ func picture(p *story.Picture, s *State) {
 		p.Box(story.Solid, "%v: not flushed", q)
 	}
 	for q := range s.Queued.All() {
-		drawRequest(p, q, "in the chain")
+		r.drawRequest(p, q, "in the chain")
 	}
 	for q := range s.Finished.All() {
-		drawRequest(p, q, "reply due")
+		r.drawRequest(p, q, "reply due")
 	}
 	if s.unanswered() == 0 {
 		p.Box(story.Open, "none")
@@ -56,8 +56,8 @@ func styleOf(s *State, server Server, i Index) story.Style {
 	return story.Good
 }
 
-func drawRequest(p *story.Picture, q Request, stage string) {
-	if q.Dropped {
+func (r *rules) drawRequest(p *story.Picture, q Request, stage string) {
+	if q.Duplicate && !r.chainDuplicates {
 		p.Box(story.Bad, "%v: dropped", q)
 	} else {
 		p.Box(story.Open, "%v: %s", q, stage)
