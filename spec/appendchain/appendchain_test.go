@@ -4,6 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"mc/internal/catalog"
+	"mc/internal/core/machine"
+	"mc/internal/test/machinetest"
+	"mc/model"
 	"mc/spec/internal/spectest"
 )
 
@@ -60,6 +64,22 @@ func TestCures(t *testing.T) {
 			t.Parallel()
 			spectest.CheckVerdicts(t, Definition, statement, all...)
 		})
+	}
+}
+
+// A witness must be reachable in each scenario that declares it, so that --scenario passes too.
+func TestEachScenarioReachesItsWitnesses(t *testing.T) {
+	t.Parallel()
+	for _, scenario := range catalog.DefaultScenarios(Definition) {
+		complete := verdicts{Scenarios: names{scenario}, Fix: names{"complete"}}
+		for _, p := range machinetest.New(t, Definition, model.Selection{Scenario: scenario}).Properties {
+			if p.Kind == machine.Witness {
+				complete.Reachable = append(complete.Reachable, p.Name)
+			}
+		}
+		if complete.Reachable != nil {
+			spectest.CheckVerdicts(t, Definition, "The bounds allow this witness.", complete)
+		}
 	}
 }
 
