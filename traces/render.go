@@ -14,8 +14,7 @@ import (
 
 // darkModeStyle is added to the SVG of Graphviz, whose colours cannot depend on the reader's
 // settings. It exchanges light and dark, but keeps the hues.
-const darkModeStyle = "<style>@media (prefers-color-scheme: dark) " +
-	"{ .graph { filter: invert(.92) hue-rotate(180deg) } }</style>\n"
+const darkModeStyle = "<style>@media (prefers-color-scheme: dark) { .graph { filter: invert(.92) hue-rotate(180deg) } }</style>\n"
 
 // Render turns a graph in the dot language into the contents of an image file. The format is "svg",
 // "png" or "pdf"; in a browser, SVG has a dark mode. Render runs the program dot of Graphviz, and
