@@ -9,8 +9,8 @@ import (
 	"mc/model/story"
 )
 
-// TestLongTrace checks that a counterexample that is too long for the memory is printed from its
-// end.
+// TestLongTrace checks that a counterexample that is too long for the memory is printed with its
+// beginning and its end.
 func TestLongTrace(t *testing.T) {
 	type long struct{ N uint16 }
 	specs := []*model.Definition{model.Define("long", "", func(*model.Config) *model.Spec[long] {
@@ -21,8 +21,8 @@ func TestLongTrace(t *testing.T) {
 		}
 	})}
 	for args, want := range map[string]string{
-		"check --max-memory 8MiB": `3,000 steps; \S+ 2000 state after 2,000 steps that are not shown ` +
-			`N 2000 2001 Count: N 2000 → 2001 .* 3000 Count: .* State after step 3000`,
+		"check --max-memory 8MiB": `3,000 steps; \S+ 0 initial state .* 16 Count: N 15 → 16 … 2,964 more steps; ` +
+			`--full prints them 2981 Count: N 2980 → 2981 .* 3000 Count: .* State after step 3000`,
 		"check --max-memory 8MiB --full": `3,000 steps; \S+ 0 initial state .* 3000 Count`,
 	} {
 		code, text := runCommand(specs, strings.Fields(args)...)
