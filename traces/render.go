@@ -34,8 +34,7 @@ func Render(ctx context.Context, graph []byte, format string) ([]byte, error) {
 			return nil, context.Cause(ctx)
 		}
 		firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
-		const format = "dot, which is a part of Graphviz: %w: %s"
-		return nil, fmt.Errorf(format, err, plain.Escape(firstLine))
+		return nil, fmt.Errorf("dot, which is a part of Graphviz: %w: %s", err, plain.Escape(firstLine))
 	}
 	image := stdout.Bytes()
 	if format == "svg" {
