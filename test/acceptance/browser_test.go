@@ -248,8 +248,10 @@ func TestKeyboard(t *testing.T) {
 	const top = `Math.round($("steps").getBoundingClientRect().top)`
 	scrolled := valueOf[int](b, `scrollBy(0, 200), `+top)
 	b.press(kb.Enter, "#more summary")
-	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length `+
-		`=== %d && !document.querySelector("#stage .was")`, cure+1))
+	// The new path may be as long as the old one, so wait until its last step is selected.
+	b.until(fmt.Sprintf(`document.querySelector('.step[data-step="%d"][aria-current]')`, cure))
+	b.until(fmt.Sprintf(`document.querySelectorAll(".step").length === %d`, cure+1))
+	b.until(`!document.querySelector("#stage .was")`)
 	b.until(`!document.querySelector(".searching") && document.activeElement.matches("#more summary")`)
 	if got := valueOf[int](b, top); got < scrolled-1 || got > scrolled+1 {
 		t.Errorf("got the steps at y = %v after branching, want %v", got, scrolled)
