@@ -276,7 +276,7 @@ func visible(b *tab, selectors ...string) {
 func TestOtherWays(t *testing.T) {
 	b := browser(t)
 	url := explorer(t)
-	b.open(url+"#spec=install-snapshot&fix=om-check-postswap", 1400)
+	b.open(url+"#spec=install-snapshot&fix=recheck-before-append", 1400)
 	b.click("#table td:last-child a.bad")
 	b.until(`location.hash.includes("step=") && document.querySelector("#verdict.bad")`) // both are replaced soon
 	b.until(`(document.querySelector("#fix").click(), true)`)
