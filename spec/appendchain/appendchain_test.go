@@ -24,7 +24,7 @@ var (
 	}
 )
 
-// TestCures checks what docs/bugs.md says about the fixes of findings 22, 24 and 27.
+// TestCures checks which switches remove findings 22, 24 and 27 from the model, and which fail.
 // TestNoRegression checks that --fix complete holds.
 func TestCures(t *testing.T) {
 	oneElection := names{"one-election"}
