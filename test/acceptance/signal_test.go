@@ -30,6 +30,8 @@ func TestSignalWhileWriting(t *testing.T) {
 	}{
 		{"check bug -o x.png -o x.json", false, syscall.SIGTERM,
 			"--out x.png: not written: interrupted by SIGTERM", []string{"x.json"}},
+		{"check bug -o state-graph=g.png -o x.json", false, syscall.SIGTERM,
+			"--out g.png: not written: interrupted by SIGTERM", []string{"x.json"}},
 		{"check step -o ./", false, syscall.SIGINT,
 			"--out ./: some pictures are missing: interrupted by SIGINT", []string{"step-NeverBack.dot"}},
 		{"check endless --property all --continue --step-timeout 0 -o x.png", true, syscall.SIGTERM,
