@@ -4,7 +4,7 @@
 // Check returns a [mc/model/result.Search] with a result for each property. If a behaviour proves
 // the verdict, the result has a Trace.
 //
-//   - [Report] prints a whole search: its shortest counterexample, its verdicts and its statistics.
+//   - [Report] prints a whole search: one counterexample, its verdicts and its statistics.
 //   - [Text] prints the trace of one result, and [Steps] only its steps.
 //   - [Dot] draws traces as a graph, and [StateGraph] draws all states of a small search. Both
 //     return text in the dot language, which [Render] turns into an image.

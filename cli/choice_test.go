@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"mc/model"
+	"mc/model/story"
+)
+
+// This file tests which counterexample mc check prints, and which of its steps.
+
+// failing has a failure of each kind that its settings ask for. The more severe a failure is, the
+// longer is its counterexample, and the later its property is declared.
+var failing = counting("failing", story.About{}, func(c *model.Config, s *model.Spec[counter]) {
+	if c.Bool("stop", false, "") { // Count is not fair, so the spec may stop at once
+		s.Properties = append(s.Properties, model.Eventually("Starts", is(1)))
+	}
+	if c.Bool("loop", false, "") {
+		flip := model.Act("Flip", is(1), func(s *counter) { s.On[0] = !s.On[0] })
+		s.Actions = append(s.Actions, flip.Fair(model.Weak))
+		s.Properties = append(s.Properties, model.LeadsTo("MovesOn", is(1), is(2)))
+	}
+	if c.Bool("deadlock", false, "") {
+		s.Actions[0] = model.Act("Count", func(s *counter) bool { return s.N < 5 && !s.On[1] }, func(s *counter) { s.N++ })
+		s.Actions = append(s.Actions, model.Act("Jam", is(3), func(s *counter) { s.On[1] = true }))
+	}
+	if c.Bool("invariant", false, "") {
+		s.Properties = append(s.Properties, never("NotFive", 5))
+	}
+})
+
+func TestTraceHasTheKindOfTheLastLine(t *testing.T) {
+	kinds := []struct{ setting, headline, lastLine string }{
+		{"stop", "Starts is violated", "A temporal property is violated"},
+		{"loop", "MovesOn is violated", "A temporal property is violated"},
+		{"deadlock", "NoDeadlock is violated", "A deadlock is reachable"},
+		{"invariant", "NotFive is violated", "An invariant is violated"},
+	}
+	for subset := 1; subset < 1<<len(kinds); subset++ {
+		args := []string{"check"}
+		want := kinds[0]
+		for i, kind := range kinds {
+			if subset>>i&1 == 1 {
+				args = append(args, "--set", kind.setting+"=true")
+				want = kind
+			}
+		}
+		_, text := runCommand([]*model.Definition{failing}, args...)
+		if !strings.Contains(text, "\n\n"+want.headline) || !strings.Contains(text, want.lastLine) {
+			t.Errorf("%v: want the trace of %q and the last line %q in:\n%s", args, want.headline, want.lastLine, text)
+		}
+	}
+}
+
+func TestNewStopForLackOfFairnessComesLast(t *testing.T) {
+	about := story.About{Bug: "B-1", Bugs: []story.Bug{{ID: "B-1", Properties: []string{"NotNine"}, Fix: []string{"on"}}}}
+	def := counting("patched", about, func(c *model.Config, s *model.Spec[counter]) {
+		c.Fix("patch", "")
+		s.Actions = append(s.Actions, model.Act("Flip", is(1), func(s *counter) { s.On[0] = !s.On[0] }).Fair(model.Weak))
+		s.Properties = append(s.Properties,
+			never("NotNine", 9), model.Eventually("Starts", is(1)), model.LeadsTo("MovesOn", is(1), is(2)))
+	})
+	_, text := runCommand([]*model.Definition{def}, "check", "--fix", "on")
+	if !strings.Contains(text, "new: MovesOn is violated") || strings.Contains(text, "may stop here") {
+		t.Errorf("want the lasso of MovesOn in:\n%s", text)
+	}
+}
+
+type longRun struct {
+	N    uint16
+	Harm bool
+}
+
+func TestAbridgedTraceKeepsItsMarks(t *testing.T) {
+	def := model.Define("long", "", func(c *model.Config) *model.Spec[longRun] {
+		fixed := c.Fix("patch", "")
+		count := func(s *longRun) {
+			s.N++
+			if s.N == 300 || s.N == 301 {
+				story.Faulty(s, "B-1")
+			}
+			if s.N > 700 { // in every step, so that most of them must be omitted
+				story.Faulty(s, "B-2")
+			}
+			s.Harm = s.Harm || s.N == 600 && !fixed
+		}
+		return &model.Spec[longRun]{
+			Init:       []longRun{{}},
+			Actions:    []model.Action[longRun]{model.Do("Count", count)},
+			Constraint: func(s *longRun) bool { return s.N <= 1200 },
+			Properties: []model.Property[longRun]{model.Always("Safe", func(s *longRun) bool { return !s.Harm || s.N < 1200 })},
+		}
+	})
+	_, text := runCommand([]*model.Definition{def}, "check")
+	const gap = `… %d more steps; --full prints them `
+	want := `16 Count: N 15 → 16 ` + fmt.Sprintf(gap, 283) +
+		`300 Count: N 299 → 300 \^ BUG B-1 \S+ 301 Count: N 300 → 301 \^ BUG B-1 \S+ ` + fmt.Sprintf(gap, 298) +
+		`600 Count: [^^]* \^ with --fix patch: [^…]*` + fmt.Sprintf(gap, 100) +
+		`701 Count: [^…]* 710 Count: N 709 → 710 \^ BUG B-2 \S+ ` + fmt.Sprintf(gap, 480) + `1191 Count`
+	if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(text), " ")) {
+		t.Errorf("want %q in:\n%s", want, text)
+	}
+}
+
+func TestAbridgedTraceKeepsItsWholeLoop(t *testing.T) {
+	const prefix, loop = 1000, 100
+	def := model.Define("lasso", "", func(*model.Config) *model.Spec[longRun] {
+		count := func(s *longRun) {
+			s.N++
+			if s.N == prefix+loop {
+				s.N = prefix
+			}
+		}
+		return &model.Spec[longRun]{
+			Init:       []longRun{{}},
+			Actions:    []model.Action[longRun]{model.Do("Count", count).Fair(model.Weak)},
+			Properties: []model.Property[longRun]{model.Eventually("Ends", func(*longRun) bool { return false })},
+		}
+	})
+	_, text := runCommand([]*model.Definition{def}, "check")
+	beforeLoop, inLoop, _ := strings.Cut(text, "┌─ forever:")
+	if got := strings.Count(inLoop, "Count: N"); got != loop || !strings.Contains(beforeLoop, "more steps") {
+		t.Errorf("got %d steps of the loop, want %d after an abridged prefix, in:\n%s", got, loop, text)
+	}
+}
