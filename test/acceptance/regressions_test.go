@@ -35,7 +35,7 @@ const requiredTest = "TestNoRegression"
 //     Comments and layout do not matter in the code to replace.
 //   - Otherwise the name is a command: mc or go, with arguments. The section has a line such as
 //     "exit 1", and then a regular expression on each line. They must match the output, in which
-//     white space is reduced to single spaces.
+//     white space is reduced to single spaces. An expression after "! " must not match.
 //
 // The commands take long, so they run only with MC_REGRESSIONS=1, which .ci/long sets. Without it,
 // the test only checks that the edits still apply. It is no part of the required check, so a stale
@@ -149,8 +149,10 @@ func runSections(t *testing.T, sections []txtar.File) {
 			t.Errorf("got %s, want %s", got, want[0])
 		}
 		for _, pattern := range want[1:] {
-			if !regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out), " ")) {
-				t.Errorf("want %q in the output", pattern)
+			pattern, forbidden := strings.CutPrefix(pattern, "! ")
+			matches := regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out), " "))
+			if matches == forbidden {
+				t.Errorf("%q matches the output: got %v, want %v", pattern, matches, !forbidden)
 			}
 		}
 	}
