@@ -24,7 +24,8 @@ var failing = counting("failing", story.About{}, func(c *model.Config, s *model.
 		s.Properties = append(s.Properties, model.LeadsTo("MovesOn", is(1), is(2)))
 	}
 	if c.Bool("deadlock", false, "") {
-		s.Actions[0] = model.Act("Count", func(s *counter) bool { return s.N < 5 && !s.On[1] }, func(s *counter) { s.N++ })
+		canCount := func(s *counter) bool { return s.N < 5 && !s.On[1] }
+		s.Actions[0] = model.Act("Count", canCount, func(s *counter) { s.N++ })
 		s.Actions = append(s.Actions, model.Act("Jam", is(3), func(s *counter) { s.On[1] = true }))
 	}
 	if c.Bool("invariant", false, "") {
@@ -56,10 +57,12 @@ func TestTraceHasTheKindOfTheLastLine(t *testing.T) {
 }
 
 func TestNewStopForLackOfFairnessComesLast(t *testing.T) {
-	about := story.About{Bug: "B-1", Bugs: []story.Bug{{ID: "B-1", Properties: []string{"NotNine"}, Fix: []string{"on"}}}}
+	bug := story.Bug{ID: "B-1", Properties: []string{"NotNine"}, Fix: []string{"on"}}
+	about := story.About{Bug: "B-1", Bugs: []story.Bug{bug}}
 	def := counting("patched", about, func(c *model.Config, s *model.Spec[counter]) {
 		c.Fix("patch", "")
-		s.Actions = append(s.Actions, model.Act("Flip", is(1), func(s *counter) { s.On[0] = !s.On[0] }).Fair(model.Weak))
+		flip := model.Act("Flip", is(1), func(s *counter) { s.On[0] = !s.On[0] })
+		s.Actions = append(s.Actions, flip.Fair(model.Weak))
 		s.Properties = append(s.Properties,
 			never("NotNine", 9), model.Eventually("Starts", is(1)), model.LeadsTo("MovesOn", is(1), is(2)))
 	})
@@ -87,11 +90,12 @@ func TestAbridgedTraceKeepsItsMarks(t *testing.T) {
 			}
 			s.Harm = s.Harm || s.N == 600 && !fixed
 		}
+		isSafe := func(s *longRun) bool { return !s.Harm || s.N < 1200 }
 		return &model.Spec[longRun]{
 			Init:       []longRun{{}},
 			Actions:    []model.Action[longRun]{model.Do("Count", count)},
 			Constraint: func(s *longRun) bool { return s.N <= 1200 },
-			Properties: []model.Property[longRun]{model.Always("Safe", func(s *longRun) bool { return !s.Harm || s.N < 1200 })},
+			Properties: []model.Property[longRun]{model.Always("Safe", isSafe)},
 		}
 	})
 	_, text := runCommand([]*model.Definition{def}, "check")
