@@ -107,6 +107,12 @@ func TestAbridgedTraceKeepsItsMarks(t *testing.T) {
 	if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(text), " ")) {
 		t.Errorf("want %q in:\n%s", want, text)
 	}
+
+	// With so little memory, only the last 1,000 steps become text.
+	_, text = runCommand([]*model.Definition{def}, "check", "--max-memory", "8MiB")
+	if want := "the marks of fixes are missing: the trace is too long"; !strings.Contains(text, want) {
+		t.Errorf("want %q in:\n%s", want, text)
+	}
 }
 
 func TestAbridgedTraceKeepsItsWholeLoop(t *testing.T) {

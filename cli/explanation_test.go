@@ -101,6 +101,25 @@ func TestHangInAnExplanation(t *testing.T) {
 	}
 }
 
+func TestLaterSpecSaysThatItsMarksAreMissing(t *testing.T) {
+	withFix := func(name string, fixed func(*counter)) *model.Definition {
+		return counting(name, story.About{}, func(c *model.Config, s *model.Spec[counter]) {
+			s.Properties = append(s.Properties, never("NotOne", 1))
+			if c.Fix("skip", "") {
+				s.Actions[0] = model.Do("Count", fixed)
+			}
+		})
+	}
+	inBubble(t, func(t *testing.T) {
+		first := withFix("first", func(*counter) { hang() })
+		second := withFix("second", func(s *counter) { s.N = 2 })
+		_, text := runCommand([]*model.Definition{first, second}, "check")
+		if want := "missing: a replay of first does not return"; !strings.Contains(text, want) {
+			t.Errorf("want %q in:\n%s", want, text)
+		}
+	})
+}
+
 // TestHangInAStateGraph has a step that hangs beyond the states of the search.
 func TestHangInAStateGraph(t *testing.T) {
 	hangLate := func(s *counter) {
