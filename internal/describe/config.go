@@ -12,7 +12,7 @@ import (
 )
 
 // ConfigText returns a spec with its bug, scenario, fixes, and the settings that differ from their
-// defaults, such as "lock · no fix · clients=3". The bug may be empty.
+// defaults, such as "lock · fixes off · clients=3". The bug may be empty.
 func ConfigText(spec, bug string, c setting.Configuration) string {
 	if bug != "" {
 		spec += " (" + bug + ")"
@@ -25,7 +25,7 @@ func ConfigText(spec, bug string, c setting.Configuration) string {
 		noun := english.PluralWord(len(fixes), "fix", "fixes")
 		parts = append(parts, noun+" "+strings.Join(fixes, ", "))
 	} else if slices.ContainsFunc(c.Settings, func(s setting.Setting) bool { return s.Fix }) {
-		parts = append(parts, "no fix")
+		parts = append(parts, "fixes off")
 	}
 	var changed []string
 	for _, s := range c.Settings {
