@@ -54,6 +54,8 @@ func TestSignalWhileWriting(t *testing.T) {
 			cmd.Dir = dir
 			cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"),
 				"TMPDIR="+dir, "ALIVE="+alive, "SAY_STARTED=started\n")
+			summary := filepath.Join(tools, "summary.md")
+			cmd.Env = append(cmd.Env, "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY="+summary)
 			if strings.HasPrefix(c.args, "explore") {
 				cmd.Env = append(cmd.Env, "SPECS=long") // some of the usual specs are invalid
 			}
@@ -81,6 +83,12 @@ func TestSignalWhileWriting(t *testing.T) {
 			code := cmd.ProcessState.ExitCode()
 			if code != 128+int(c.signal) || !strings.HasSuffix(string(messages), c.want+"\n") {
 				t.Errorf("got exit code %d and %q, want %d and %q", code, messages, 128+int(c.signal), c.want)
+			}
+			if strings.HasPrefix(c.args, "check") {
+				_, err := os.Stat(summary)
+				if err != nil || !strings.Contains(string(messages), "::error") {
+					t.Errorf("got %q and the error %v, want GitHub's annotations and summary", messages, err)
+				}
 			}
 			var files []string
 			entries, _ := os.ReadDir(dir)
