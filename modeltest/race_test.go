@@ -1,0 +1,255 @@
+package modeltest
+
+import (
+	"errors"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mc/internal/test/testenv"
+	"mc/model"
+)
+
+// timed is a system with a timer in each state: argument 2 of its table.
+type timed struct {
+	table
+	delays  []time.Duration // by state; 0 stands for a worker that acts at once
+	latency time.Duration   // how long a call sleeps before it acts
+	refuses *tableCall      // the planted bug, or nil
+
+	at    int
+	since time.Time
+}
+
+type tableCall struct{ state, k int }
+
+func randomTimed(r *rand.Rand) timed {
+	s := timed{table: randomTable(r)}
+	delays := []time.Duration{0, 0, time.Millisecond, time.Second, 45 * time.Second, 5 * time.Hour}
+	for from, to := range s.to[2] {
+		delay := delays[r.IntN(len(delays))]
+		if to <= from { // a loop of fast timers would make the test slow
+			delay = 20 * time.Minute
+		}
+		s.delays = append(s.delays, delay)
+	}
+	return s
+}
+
+func (s *timed) read() number {
+	for s.to[2][s.at] >= 0 && time.Since(s.since) >= s.delays[s.at] {
+		s.since = s.since.Add(s.delays[s.at])
+		s.at = s.to[2][s.at]
+	}
+	return number{uint8(s.at)}
+}
+
+func (s *timed) call(k uint8) error {
+	time.Sleep(s.latency)
+	s.read()
+	hasBug := s.refuses != nil && *s.refuses == tableCall{s.at, int(k)}
+	if hasBug || s.to[k][s.at] < 0 {
+		return errors.New("refused")
+	}
+	s.at = s.to[k][s.at]
+	s.since = time.Now()
+	return nil
+}
+
+// possibleCalls lists the calls in each state that the system reaches, and stays in for some time.
+func (s *timed) possibleCalls() (calls []tableCall) {
+	reached := map[int]bool{}
+	var visit func(state int)
+	visit = func(state int) {
+		if state < 0 || reached[state] {
+			return
+		}
+		reached[state] = true
+		visit(s.to[2][state])
+		stays := s.to[2][state] < 0 || s.delays[state] > 0
+		for k := range 2 {
+			if stays && s.to[k][state] >= 0 {
+				calls = append(calls, tableCall{state, k})
+				visit(s.to[k][state])
+			}
+		}
+	}
+	visit(0)
+	return calls
+}
+
+// adapter has no random walks, so that no bug is found by luck.
+func (s timed) adapter() Adapter[*timed, number] {
+	return Adapter[*timed, number]{
+		New: func(testing.TB, number) *timed {
+			started := s
+			started.since = time.Now()
+			return &started
+		},
+		Do:       Steps{"Go": (*timed).call},
+		Internal: []string{"Stir"},
+		Read:     (*timed).read,
+		Budget:   Budget{Walks: -1},
+	}
+}
+
+// withTimer returns the table's spec, in which argument 2 is the fair action Stir.
+func (x *table) withTimer() *model.Definition {
+	return model.Define("table", "", func(*model.Config) *model.Spec[number] {
+		return &model.Spec[number]{Init: []number{{}}, Actions: []model.Action[number]{
+			model.Act1("Go", model.Below[uint8]("k", 2),
+				func(s *number, k uint8) bool { return x.to[k][s.N] >= 0 },
+				func(s *number, k uint8) { s.N = uint8(x.to[k][s.N]) }),
+			model.Act("Stir",
+				func(s *number) bool { return x.to[2][s.N] >= 0 },
+				func(s *number) { s.N = uint8(x.to[2][s.N]) }).Fair(model.Weak),
+		}}
+	})
+}
+
+// TestWrongRefusals plants a refusal in each possible call of random systems with timers.
+func TestWrongRefusals(t *testing.T) {
+	planted := 0
+	machines := testenv.Size(30, 2000)
+	for n := range uint64(machines) {
+		system := randomTimed(rand.New(rand.NewPCG(*seed, n)))
+		for _, call := range system.possibleCalls() {
+			planted++
+			system.refuses = &call
+			text := driven(t, system.withTimer(), system.adapter()).text.String()
+			if !strings.Contains(text, refuses) || strings.Contains(text, "Skip") {
+				t.Fatalf("-seed %d, machine %d: got\n%s\nwant the refusal of %+v", *seed, n, text, call)
+			}
+		}
+	}
+	t.Logf("found %d refusals", planted)
+	if planted < machines {
+		t.Errorf("got %d planted refusals, want at least %d", planted, machines)
+	}
+}
+
+// TestCorrectTimers drives correct random systems, of which the test sees more or less.
+func TestCorrectTimers(t *testing.T) {
+	for n := range uint64(testenv.Size(30, 1000)) {
+		system := randomTimed(rand.New(rand.NewPCG(*seed, n)))
+		for _, latency := range []time.Duration{0, 2 * time.Second} {
+			for _, read := range []string{"whole", "part", "slow", "none"} {
+				system.latency = latency
+				a := system.adapter()
+				a.Budget = Budget{Walks: 1, Steps: 10}
+				switch read {
+				case "part":
+					a.View = func(s number) number { return number{s.N / 2} }
+				case "slow":
+					a.Read = func(s *timed) number { defer time.Sleep(time.Second); return s.read() }
+				case "none":
+					a.Read = nil
+				}
+				got := driven(t, system.withTimer(), a)
+				text := got.text.String()
+				mustPass := read == "whole" && latency == 0 && system.possibleCalls() != nil
+				if strings.Contains(text, repeatVariable) || mustPass && got.failed {
+					t.Fatalf("-seed %d, machine %d, latency %v, read %s:\n%s", *seed, n, latency, read, text)
+				}
+			}
+		}
+	}
+}
+
+func TestLeftOutCalls(t *testing.T) {
+	// Go leads from state 0 to 1 and back, and the timer leads back too.
+	x := table{[3][]int{{1, 0}, {-1, -1}, {-1, 0}}}
+	for delay, want := range map[time.Duration]bool{0: true, time.Second: false} {
+		system := timed{table: x, delays: []time.Duration{0, delay}}
+		got := driven(t, x.withTimer(), system.adapter())
+		if text := got.text.String(); got.failed || strings.Contains(text, "left out some calls of Go\n") != want {
+			t.Errorf("delay %v: got\n%s\nwant a pass; calls left out: %v", delay, text, want)
+		}
+	}
+}
+
+// TestStaleTimer drives a lease whose timer still acts after Release, and repeats the failure.
+func TestStaleTimer(t *testing.T) {
+	type lease struct {
+		held bool
+		end  time.Time
+	}
+	for _, ttl := range []time.Duration{time.Second, 3 * time.Hour} {
+		a := Adapter[*lease, cached]{
+			New: func(testing.TB, cached) *lease { return new(lease) },
+			Do: Steps{
+				"Acquire": func(l *lease) { *l = lease{true, time.Now().Add(ttl)} },
+				"Release": func(l *lease) { l.held = false },
+			},
+			Internal: []string{"Expire"},
+			Read: func(l *lease) cached {
+				fired := !l.end.IsZero() && time.Until(l.end) <= 0
+				return cached{l.held != fired}
+			},
+			Budget: Budget{Walks: -1},
+		}
+		want := regexp.MustCompile(`(?s)after a wait.* 2  Release: Full true → false\s+` +
+			`then the test waits for \S+\s+✗ Full: the system has true.*MODELTEST=(\S+)`)
+		t.Setenv(repeatVariable, "")
+		for range 2 {
+			text := driven(t, leaseDefinition, a).text.String()
+			match := want.FindStringSubmatch(text)
+			if match == nil {
+				t.Fatalf("ttl %v: got\n%s\nwant %v", ttl, text, want)
+			}
+			t.Setenv(repeatVariable, match[1])
+		}
+	}
+}
+
+// TestSleepingCall drives a lease whose Release sleeps, and then returns an error.
+func TestSleepingCall(t *testing.T) {
+	for latency, want := range map[time.Duration]string{
+		time.Second: "Release returns an error",
+		time.Hour:   "Each call slept, and ended as if Expire had come first.",
+	} {
+		got := driven(t, leaseDefinition, Adapter[*time.Time, cached]{
+			New: func(testing.TB, cached) *time.Time { return new(time.Time) },
+			Do: Steps{
+				"Acquire": func(end *time.Time) { *end = time.Now().Add(time.Minute) },
+				"Release": func(*time.Time) error { time.Sleep(latency); return errors.New("not held") },
+			},
+			Internal: []string{"Expire"},
+			Read:     func(end *time.Time) cached { return cached{time.Until(*end) > 0} },
+			Budget:   Budget{Walks: 1},
+		})
+		if text := got.text.String(); !got.failed || !strings.Contains(text, want) || strings.Contains(text, "Skip") {
+			t.Errorf("latency %v: got\n%s\nwant a failure with %q, and no Skip", latency, text, want)
+		}
+	}
+}
+
+// TestWorkerBeyondConstraint drives a worker that copies N at once, even outside the constraint.
+func TestWorkerBeyondConstraint(t *testing.T) {
+	def := definition(func(s *model.Spec[state]) {
+		s.Actions = []model.Action[state]{
+			model.Do("Up", func(s *state) { s.N++ }),
+			model.Do("Copy", func(s *state) { s.M = s.N }),
+		}
+		s.Constraint = func(s *state) bool { return s.N < 3 }
+	})
+	a := counterAdapter()
+	a.Internal = []string{"Copy"}
+	drive := func(t testing.TB) { Drive(t, def, a) }
+	a.Do["Up"] = func(s *state) { s.N++; s.M = s.N }
+	wantOutcome(t, "correct", false, "took", drive)
+	a.Do["Up"] = func(s *state) { s.N++; s.M = s.N % 3 }
+	wantOutcome(t, "wrong", true, "M: the system has 0", drive)
+}
+
+// TestWrongResultBeforeTimer misses a cached value, which would be right only after its expiry.
+func TestWrongResultBeforeTimer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := cacheAdapter(time.Minute)
+		a.Do["Get"] = func(*cache) (hit bool) { return false }
+		wantReport(t, driven(t, cacheEntry, a), true, "takes Get(hit=false)\n", "allows only Get(hit=true)\n")
+	})
+}
