@@ -61,8 +61,11 @@ func (f *outputFile) probe() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
-	// The contents will be written to a temporary file and then renamed, so check that one can be
-	// created.
+	return f.probeDirectory()
+}
+
+// probeDirectory checks that the temporary file can be created, which replace writes and renames.
+func (f *outputFile) probeDirectory() error {
 	temporary, err := f.createTemporary()
 	if err != nil {
 		return err
@@ -107,14 +110,14 @@ func (f *outputFile) write(ctx context.Context, contents []byte) error {
 	return nil
 }
 
-// replace writes a temporary file and renames it. An existing file keeps its permissions.
+// replace writes a temporary file and renames it. An existing regular file keeps its permissions.
 func (f *outputFile) replace(contents []byte) error {
 	temporary, err := f.createTemporary()
 	if err != nil {
 		return err
 	}
 	defer os.Remove(temporary.Name())
-	if existing, err := os.Stat(f.path); err == nil {
+	if existing, err := os.Lstat(f.path); err == nil && existing.Mode().IsRegular() {
 		_ = temporary.Chmod(existing.Mode().Perm())
 	}
 	if err := writeAndClose(temporary, contents); err != nil {
