@@ -95,7 +95,7 @@ func TestRename(t *testing.T) {
 		"go mod vendor",
 		"go vet -mod=vendor ./...",
 		"go test -mod=vendor ./cmd/mc",
-		"go test -C test/acceptance -run 'TestPages/(README|gocode)|TestPinned' .", // their programs import the module
+		"go test -C test/acceptance -run 'TestPages/(README|AGENTS|gocode)|TestPinned' .", // their programs import the module
 	} {
 		if _, err := output(dir, "sh", "-c", line); err != nil {
 			t.Fatal(err)

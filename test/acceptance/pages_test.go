@@ -285,7 +285,7 @@ func (p *page) run(line string) (string, error) {
 	}
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = p.dir
-	cmd.Env = append(os.Environ(), "GOFLAGS="+goFlags, "GOWORK=off",
+	cmd.Env = append(os.Environ(), "GOFLAGS="+goFlags, "GOWORK=off", "MC_SOURCE="+repository,
 		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := cmd.Output()
 	out = costs.ReplaceAll(out, nil)
