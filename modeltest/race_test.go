@@ -253,3 +253,54 @@ func TestWrongResultBeforeTimer(t *testing.T) {
 		wantReport(t, driven(t, cacheEntry, a), true, "takes Get(hit=false)\n", "allows only Get(hit=true)\n")
 	})
 }
+
+// TestStrayTimer drives a lease that starts a timer where the spec has none.
+func TestStrayTimer(t *testing.T) {
+	// Go(k=0) takes the lease for a while, and Go(k=1) forever.
+	spec := table{[3][]int{{1, -1, -1}, {2, -1, -1}, {-1, 0, -1}}}
+	system := timed{table: spec, delays: []time.Duration{0, time.Second, time.Second}}
+	system.to[2] = []int{-1, 0, 0}
+	a := system.adapter()
+	a.Budget = Budget{}
+	wantReport(t, driven(t, spec.withTimer(), a), true, "after a wait", "the system has 0, the spec has 2")
+}
+
+// TestHangBesideHeartbeat drives a system whose heartbeat changes M while N waits for its expiry.
+func TestHangBesideHeartbeat(t *testing.T) {
+	def := definition(func(s *model.Spec[state]) {
+		s.Actions = []model.Action[state]{
+			model.Do("Beat", func(s *state) { s.M = 1 - s.M }).Fair(model.Weak),
+			model.Do("Expire", func(s *state) { s.N = 1 }).Fair(model.Weak),
+		}
+	})
+	for ttl, want := range map[time.Duration]string{time.Hour: "took", 1e6 * time.Hour: waits} {
+		wantReport(t, driven(t, def, Adapter[time.Time, state]{
+			New:      func(testing.TB, state) time.Time { return time.Now() },
+			Internal: []string{"Beat", "Expire"},
+			Read: func(begin time.Time) state {
+				passed := time.Since(begin)
+				return state{N: uint8(min(passed/ttl, 1)), M: uint8(passed / time.Second % 2)}
+			},
+			Budget: Budget{Walks: 1, Steps: 5},
+		}), want == waits, want)
+	}
+}
+
+// TestResultBeyondConstraint drives a timer that counts past the constraint before a call.
+func TestResultBeyondConstraint(t *testing.T) {
+	const last = 8
+	def := definition(func(s *model.Spec[state]) {
+		s.Actions = []model.Action[state]{
+			model.Do("Retry", func(s *state) { s.N = min(s.N+1, last) }),
+			model.Act1("GaveUp", model.Values("is", false, true),
+				func(s *state, is bool) bool { return is == (s.N == last) },
+				func(*state, bool) {}),
+		}
+		s.Constraint = func(s *state) bool { return s.N < 3 }
+	})
+	wantReport(t, driven(t, def, Adapter[time.Time, state]{
+		New:      func(testing.TB, state) time.Time { return time.Now() },
+		Do:       Steps{"GaveUp": func(begin time.Time) bool { return time.Since(begin) > last*time.Second }},
+		Internal: []string{"Retry"},
+	}), false)
+}

@@ -256,7 +256,8 @@ var debouncerSpec = model.Define("debouncer", "", func(*model.Config) *model.Spe
 	pending := func(s *debouncerState) bool { return s.Pending != 0 }
 	save := func(s *debouncerState) { *s = debouncerState{Saved: s.Pending} }
 	return &model.Spec[debouncerState]{Init: []debouncerState{{}}, Actions: []model.Action[debouncerState]{
-		model.Act1("Submit", model.Between[uint8]("value", 1, 2), nil, func(s *debouncerState, v uint8) { s.Pending = v }),
+		model.Act1("Submit", model.Between[uint8]("value", 1, 2), nil,
+			func(s *debouncerState, v uint8) { s.Pending = v }),
 		model.Act("Flush", pending, save),
 		model.Act("Cancel", pending, func(s *debouncerState) { s.Pending = 0 }),
 		model.Act1("Saved", model.Below[uint8]("is", 3),
