@@ -90,8 +90,13 @@ var (
 const lockProgram = "../go-build1/b001/exe/lock"
 
 // imports maps package names to import paths, for Go code without a package clause.
-var imports = map[string]string{"fmt": "fmt", "slices": "slices",
-	"strings": "strings", "model": "mc/model", "story": "mc/model/story"}
+var imports = map[string]string{
+	"fmt":     "fmt",
+	"slices":  "slices",
+	"strings": "strings",
+	"model":   "mc/model",
+	"story":   "mc/model/story",
+}
 
 func newPage(t *testing.T) *page {
 	p := &page{T: t, dir: filepath.Join(t.TempDir(), "lock")}
