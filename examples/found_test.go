@@ -13,15 +13,17 @@ import (
 
 // libraries lists what Drive finds, and the releases with a fix.
 var libraries = []struct{ dir, finds, fixed string }{
-	{"grpc", "possible before: Connections[0] IDLE; Connections[1] SHUTDOWN\n", "google.golang.org/grpc@v1.49.0"},
-	{"lru", "✗ Lost: the system has 1, the spec has 0\n", ""},
-	{"radix", "✗ Watched: the system has {1}, the spec has {}\n", ""},
+	{"grpc", "✗ the spec allows only Change(connection=1, to=TRANSIENT_FAILURE, channel=IDLE) ",
+		"google.golang.org/grpc@v1.49.0"},
+	{"lru", "✗ Lost: the system has 1, the spec has 0 ", ""},
+	{"radix", "✗ Watched: the system has {1}, the spec has {} ", ""},
 }
 
 func TestFound(t *testing.T) {
 	for _, l := range libraries {
 		out, err := exec.Command("go", "test", "./"+l.dir).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), l.finds) {
+		unwrapped := strings.Join(strings.Fields(string(out)), " ")
+		if err == nil || !strings.Contains(unwrapped, l.finds) {
 			t.Errorf("%s: want %q, got\n%s", l.dir, l.finds, out)
 		}
 	}
