@@ -58,7 +58,7 @@ func TestPages(t *testing.T) {
 //   - a test is written to its file, so that go test runs only those above it;
 //   - an excerpt, whose first line names a file of a spec, must occur in it;
 //   - a diff changes one of these files or, if it names a file of the repository, what "go run
-//     ./cmd/mc" runs;
+//     ./cmd/mc" and "go test ./spec/NAME" run, until the next such diff;
 //   - a console block contains commands and their output; the commands of a CI job must succeed;
 //   - in tables whose last column is named mc, the code in that column must occur in the Go code.
 type page struct {
@@ -67,6 +67,7 @@ type page struct {
 	stale bool // whether the Go code has changed since the last build
 
 	patched string // the program mc after a diff of the repository, or ""
+	overlay string // the file for go's flag -overlay that applies this diff, or ""
 }
 
 var (
@@ -226,8 +227,8 @@ func (p *page) patch(file, diff string) {
 		p.Skip(err)
 	}
 	p.patched = filepath.Join(dir, "mc")
-	if _, err := output(repository, "go", "build", "-overlay",
-		filepath.Join(dir, "overlay.json"), "-o", p.patched, "./cmd/mc"); err != nil {
+	p.overlay = filepath.Join(dir, "overlay.json")
+	if _, err := output(repository, "go", "build", "-overlay", p.overlay, "-o", p.patched, "./cmd/mc"); err != nil {
 		p.Fatal(err)
 	}
 }
@@ -280,6 +281,8 @@ func (p *page) run(line string) (string, error) {
 	}
 	if rest, ok := strings.CutPrefix(line, "go run ./cmd/mc "); ok {
 		line = cmp.Or(p.patched, "mc") + " " + rest
+	} else if rest, ok := strings.CutPrefix(line, "go test ./spec/"); ok && p.overlay != "" {
+		line = fmt.Sprintf("go test -C %q -overlay %q ./spec/%s", repository, p.overlay, rest)
 	} else if line == "go build -o mc ./cmd/mc" {
 		line = "ln -s " + filepath.Join(bin, "mc") + " mc"
 	} else if line == "go get "+module+"@latest" { // as .ci/rename writes it; test this checkout, not a release
