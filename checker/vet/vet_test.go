@@ -263,6 +263,19 @@ func TestSpecErrors(t *testing.T) {
 func (s spec) act(a model.Action[S]) bool   { s.Actions = append(s.Actions, a); return true }
 func (s spec) ask(p model.Property[S]) bool { s.Properties = append(s.Properties, p); return true }
 
+// Each part of a ForEach names a member of the symmetric set, but together they treat all alike.
+func TestForEachMember(t *testing.T) {
+	found := vetted(t, func(s spec) {
+		s.ask(model.ForEach(clients, func(c Client) model.Property[S] {
+			isIn := func(s *S) bool { return s.In.Has(c) }
+			return model.Implies("Counted", isIn, func(s *S) bool { return s.N > 0 })
+		}))
+	})
+	if len(found) > 0 {
+		t.Errorf("got %v, want nothing", found)
+	}
+}
+
 func TestNoWitness(t *testing.T) {
 	found := vetted(t, func(s spec) { s.Properties = s.Properties[:3] })
 	if got := fmt.Sprint(found); !strings.Contains(got, "add a Reachable property") || len(found) != 1 {
