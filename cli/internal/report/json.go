@@ -16,7 +16,7 @@ const jsonVersion = 2
 //
 // knownBugs has the verdicts that the text reports. A bug is listed if it was found, or if mc
 // searched for it: because its ID was given, or because the default checks pass. A bug that remains
-// is "found". searchedWith names the fixes that mc switched on to show a bug.
+// is "found". If mc switched fixes on to show a bug, searchedWith names them and the given fixes.
 func WriteJSON(w io.Writer, d *Document, _ Options) error {
 	type bug struct {
 		Spec         string     `json:"spec"`
@@ -36,7 +36,7 @@ func WriteJSON(w io.Writer, d *Document, _ Options) error {
 		for _, b := range listed {
 			entry := bug{Spec: a.Searches[0].Spec, ID: b.ID, Title: b.Title, Verdict: b.Verdict}
 			if b.ID == a.ID {
-				entry.SearchedWith = b.RemainsAfter
+				entry.SearchedWith = a.SearchedWith
 			}
 			bugs = append(bugs, entry)
 		}
