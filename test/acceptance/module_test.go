@@ -103,6 +103,32 @@ func TestRename(t *testing.T) {
 	}
 }
 
+// TestOwnSpecOnCluster follows docs/cluster.md for the template's spec.
+func TestOwnSpecOnCluster(t *testing.T) {
+	if testenv.Short() {
+		t.Skip("compiles Temporal's client")
+	}
+	t.Parallel()
+	text, err := os.ReadFile(filepath.Join(repository, "docs/cluster.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	command := regexp.MustCompile(`(?m)^    go .* && go mod tidy$`).FindString(string(text))
+	if strings.Contains(command, "@latest") {
+		t.Skip("the command needs a release, which .ci/outsider makes")
+	}
+	p := newPage(t)
+	if err := os.CopyFS(p.dir, os.DirFS(filepath.Join(repository, "examples/template"))); err != nil {
+		t.Fatal(err)
+	}
+	p.write("main.go", regexp.MustCompile(`\bcli\b`).ReplaceAllString(p.sources()["main.go"], "cluster"))
+	for _, line := range []string{command, "go run . check", "go run . worker --help"} {
+		if out, err := p.run(line); err != nil {
+			t.Fatalf("%s: %v\n%s", line, err, out)
+		}
+	}
+}
+
 // TestSite runs the command of the workflow that writes the site.
 func TestSite(t *testing.T) {
 	t.Parallel()
