@@ -27,6 +27,16 @@ func definition(spoil func(*model.Spec[state])) *model.Definition {
 	})
 }
 
+// withActions returns the counter's spec with other actions.
+func withActions(actions ...model.Action[state]) *model.Definition {
+	return definition(func(s *model.Spec[state]) { s.Actions = actions })
+}
+
+// move returns an action that changes N from one value to another.
+func move(name string, from, to uint8) model.Action[state] {
+	return model.Act(name, func(s *state) bool { return s.N == from }, func(s *state) { s.N = to })
+}
+
 func TestProblems(t *testing.T) {
 	calls := 0
 	up := func(guard func(*state) bool, effect func(*state)) func(*model.Spec[state]) {

@@ -304,3 +304,107 @@ func TestResultBeyondConstraint(t *testing.T) {
 		Internal: []string{"Retry"},
 	}), false)
 }
+
+// sleepyLease returns a correct lease of a minute, whose Release first sleeps for latency.
+func sleepyLease(latency time.Duration) Adapter[*time.Time, cached] {
+	return Adapter[*time.Time, cached]{
+		New: func(testing.TB, cached) *time.Time { return new(time.Time) },
+		Do: Steps{
+			"Acquire": func(end *time.Time) { *end = time.Now().Add(time.Minute) },
+			"Release": func(end *time.Time) error {
+				time.Sleep(latency)
+				if time.Until(*end) <= 0 {
+					return errors.New("not held")
+				}
+				*end = time.Time{}
+				return nil
+			},
+		},
+		Internal: []string{"Expire"},
+		Read:     func(end *time.Time) cached { return cached{time.Until(*end) > 0} },
+		Budget:   Budget{Walks: 2, Steps: 20},
+	}
+}
+
+// A call that a timer overtakes may return an error, but nothing excuses a panic.
+func TestLateCallMustNotPanic(t *testing.T) {
+	a := sleepyLease(time.Hour)
+	release := a.Do["Release"].(func(*time.Time) error)
+	a.Do["Release"] = func(end *time.Time) {
+		if err := release(end); err != nil {
+			panic(err)
+		}
+	}
+	wantReport(t, driven(t, leaseDefinition, a), true, "Release panics")
+}
+
+// The lease may expire while Read sleeps, so its result does not show that Release is allowed.
+func TestSlowReadIsNotCurrent(t *testing.T) {
+	a := sleepyLease(0)
+	read := a.Read
+	a.Read = func(end *time.Time) cached {
+		s := read(end)
+		time.Sleep(2 * time.Minute)
+		return s
+	}
+	wantReport(t, driven(t, leaseDefinition, a), true, "without sleeping")
+}
+
+// alarmAdapter returns a system in which ToOne and ToTwo set N. The internal action Reset clears a 1
+// after the given delay. A second timer clears a 2 after a second, and is no internal action.
+func alarmAdapter(delay time.Duration) Adapter[*alarm, state] {
+	return Adapter[*alarm, state]{
+		New: func(testing.TB, state) *alarm { return new(alarm) },
+		Do: Steps{
+			"ToOne": func(a *alarm) { *a = alarm{1, time.Now().Add(delay)} },
+			"ToTwo": func(a *alarm) { *a = alarm{2, time.Now().Add(time.Second)} },
+		},
+		Internal: []string{"Reset"},
+		Read:     (*alarm).read,
+	}
+}
+
+// An alarm shows a value until a certain time, and then 0.
+type alarm struct {
+	value uint8
+	until time.Time
+}
+
+func (a *alarm) read() state {
+	if time.Now().Before(a.until) {
+		return state{N: a.value}
+	}
+	return state{}
+}
+
+// These systems are correct, as long as Drive does not wait for the second timer.
+func TestOtherTimers(t *testing.T) {
+	toOne := move("ToOne", 0, 1)
+	toTwo := move("ToTwo", 0, 2)
+	reset := move("Reset", 1, 0).Fair(model.Weak)
+	withLapse := withActions(toOne, toTwo, reset, move("Lapse", 2, 0))
+
+	t.Run("skipped", func(t *testing.T) {
+		a := alarmAdapter(time.Second)
+		a.Skip = []string{"Lapse"}
+		wantReport(t, driven(t, withLapse, a), false)
+	})
+	t.Run("a call that sleeps", func(t *testing.T) {
+		a := alarmAdapter(time.Second)
+		a.Do["Lapse"] = func(*alarm) { time.Sleep(time.Second) }
+		wantReport(t, driven(t, withLapse, a), false)
+	})
+	t.Run("a spec without time", func(t *testing.T) {
+		wantReport(t, driven(t, withActions(toOne, toTwo, reset), alarmAdapter(0)), false)
+	})
+}
+
+// Here ToTwo races with Reset, and should stop the timer. That call lies beyond the budget, so a
+// walk must wait after it, although an action is skipped.
+func TestStaleTimerInWalk(t *testing.T) {
+	def := withActions(move("ToOne", 0, 1), move("ToTwo", 1, 2), move("Reset", 1, 0), move("Crash", 0, 3))
+	a := alarmAdapter(time.Second)
+	a.Skip = []string{"Crash"}
+	a.Budget.States = 1
+	wantReport(t, driven(t, def, a), true, "after a wait")
+}
