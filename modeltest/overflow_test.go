@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"mc/model"
 )
@@ -71,4 +72,19 @@ func TestOverflowIsNotBuried(t *testing.T) {
 			t.Errorf("got a long report, want a few lines:\n%s", text)
 		}
 	}
+}
+
+// A wide type does not overflow so soon. Drive must still ask for a bound, instead of running forever.
+func TestUnboundedInternalCounter(t *testing.T) {
+	type heart struct{ Beats int32 }
+	def := model.Define("heart", "", func(*model.Config) *model.Spec[heart] {
+		beat := model.Do("Beat", func(s *heart) { s.Beats++ }).Fair(model.Weak)
+		return &model.Spec[heart]{Init: []heart{{}}, Actions: []model.Action[heart]{beat}}
+	})
+	a := Adapter[time.Time, heart]{
+		New:      func(testing.TB, heart) time.Time { return time.Now() },
+		Internal: []string{"Beat"},
+		Read:     func(start time.Time) heart { return heart{int32(time.Since(start).Seconds())} },
+	}
+	wantReport(t, driven(t, def, a), true, "must bound its internal steps")
 }

@@ -77,7 +77,7 @@ func TestTickChecksTime(t *testing.T) {
 	}
 }
 
-const mixedClocks = "A possible cause: the test has let time pass for an Internal action"
+const mixedClocks = "a possible cause is mixed clocks"
 
 // A correct ticket ends three seconds after its login, which a worker audits. While Drive waits for
 // that worker, the ticket ends. With the slower worker, Drive has not even called Tick by then.
