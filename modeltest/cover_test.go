@@ -129,3 +129,50 @@ func BenchmarkWideStore(b *testing.B) {
 		})
 	}
 }
+
+// A shardedCounter chooses its shard when it is opened.
+type shardedCounter struct {
+	Shard uint8
+	N     uint16
+}
+
+// To take each Reset, Drive must count up again each time. That takes 45,000 steps in each shard,
+// which must not all be kept in one behaviour. Here, only each third behaviour gets a given shard.
+func TestCounterWithReset(t *testing.T) {
+	const shards = 3
+	def := model.Define("counter", "", func(*model.Config) *model.Spec[shardedCounter] {
+		isOpen := func(s *shardedCounter) bool { return s.Shard > 0 }
+		return &model.Spec[shardedCounter]{Init: []shardedCounter{{}}, Actions: []model.Action[shardedCounter]{
+			model.Act1("Open", model.Between[uint8]("shard", 1, shards),
+				func(s *shardedCounter, _ uint8) bool { return !isOpen(s) },
+				func(s *shardedCounter, shard uint8) { s.Shard = shard }),
+			model.Act("Next",
+				func(s *shardedCounter) bool { return isOpen(s) && s.N < 300 },
+				func(s *shardedCounter) { s.N++ }),
+			model.Act("Reset", isOpen, func(s *shardedCounter) { s.N = 0 }),
+		}}
+	})
+	var opened, calls, mostCalls int
+	a := Adapter[*shardedCounter, shardedCounter]{
+		New: func(t testing.TB, _ shardedCounter) *shardedCounter {
+			calls = 0
+			t.Cleanup(func() { mostCalls = max(mostCalls, calls) })
+			return new(shardedCounter)
+		},
+		Do: Steps{
+			"Open": func(s *shardedCounter) uint8 {
+				opened++
+				s.Shard = uint8(1 + opened%shards)
+				return s.Shard
+			},
+			"Next":  func(s *shardedCounter) { calls++; s.N++ },
+			"Reset": func(s *shardedCounter) { calls++; s.N = 0 },
+		},
+		Read:   func(s *shardedCounter) shardedCounter { return *s },
+		Budget: Budget{Walks: -1},
+	}
+	wantReport(t, driven(t, def, a), false, "took 1806 of 1806 steps")
+	if want := 11_000; mostCalls > want {
+		t.Errorf("got a behaviour of %d calls, want at most %d", mostCalls, want)
+	}
+}
