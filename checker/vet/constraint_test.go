@@ -1,6 +1,7 @@
 package vet
 
 import (
+	"strings"
 	"testing"
 
 	"mc/checker"
@@ -22,5 +23,34 @@ func TestConstraint(t *testing.T) {
 	})
 	if seen := Spec(t.Context(), def, checker.Options{}); len(seen.Diagnostics) > 0 {
 		t.Errorf("got %+v", seen)
+	}
+}
+
+// What lies beyond the constraint may well happen, so a diagnostic must not just say "never".
+func TestDiagnosticsNameConstraint(t *testing.T) {
+	type count struct{ N uint8 }
+	isFive := func(s *count) bool { return s.N == 5 }
+	def := model.Define("count", "", func(*model.Config) *model.Spec[count] {
+		return &model.Spec[count]{
+			Init: []count{{}},
+			Actions: []model.Action[count]{
+				model.Do("Up", func(s *count) { s.N++ }),
+				model.Act("Reset", isFive, func(s *count) { s.N = 0 }),
+			},
+			Properties: []model.Property[count]{
+				model.Reachable("Five", isFive),
+				model.Implies("Stays", isFive, isFive),
+			},
+			Constraint: func(s *count) bool { return s.N <= 2 },
+		}
+	})
+	found := Spec(t.Context(), def, checker.Options{}).Diagnostics
+	if len(found) != 3 {
+		t.Fatalf("got %+v, want 3 diagnostics", found)
+	}
+	for _, d := range found {
+		if !strings.HasSuffix(d.Text, "within the constraint") {
+			t.Errorf("got %q, want the constraint", d.Text)
+		}
 	}
 }
