@@ -137,7 +137,8 @@ type shardedCounter struct {
 }
 
 // To take each Reset, Drive must count up again each time. That takes 45,000 steps in each shard,
-// which must not all be kept in one behaviour. Here, only each third behaviour gets a given shard.
+// which must not all be kept in one behaviour. The next behaviours may get another shard,
+// many times in a row.
 func TestCounterWithReset(t *testing.T) {
 	const shards = 3
 	def := model.Define("counter", "", func(*model.Config) *model.Spec[shardedCounter] {
@@ -162,7 +163,10 @@ func TestCounterWithReset(t *testing.T) {
 		Do: Steps{
 			"Open": func(s *shardedCounter) uint8 {
 				opened++
-				s.Shard = uint8(1 + opened%shards)
+				s.Shard = uint8(opened)
+				if opened > shards {
+					s.Shard = uint8(1 + opened/10%shards)
+				}
 				return s.Shard
 			},
 			"Next":  func(s *shardedCounter) { calls++; s.N++ },
@@ -175,4 +179,11 @@ func TestCounterWithReset(t *testing.T) {
 	if want := 11_000; mostCalls > want {
 		t.Errorf("got a behaviour of %d calls, want at most %d", mostCalls, want)
 	}
+}
+
+func TestSummaryNamesConstraint(t *testing.T) {
+	def := definition(func(s *model.Spec[state]) {
+		s.Constraint = func(s *state) bool { return s.N < 2 }
+	})
+	wantReport(t, driven(t, def, counterAdapter()), false, "took 2 of 2 steps of the spec within the constraint")
 }
