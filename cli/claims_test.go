@@ -21,6 +21,7 @@ var cutOff = skipping("s", withSpec(func(_ *model.Config, s *model.Spec[counter]
 func TestPassNamesConstraint(t *testing.T) {
 	checkExplained(t, cutOff, "--fix complete", 0,
 		"✓ s TEST-1 fixed within the constraint;",
+		"finding-1 is not found within the constraint",
 		"never taken within the constraint: Drop",
 		"Flip never changes the state within the constraint",
 		"No violation within the bounds and the constraint.")
@@ -30,8 +31,10 @@ func TestPassNamesConstraint(t *testing.T) {
 	checkExplained(t, cutOff, "finding-1 --fix skip-3", 0, "✓ s finding-1 not found within the constraint;")
 	checkExplained(t, cutOff, "--fix complete -o markdown=-", 0, "| ✓ TEST-1: fixed within the constraint;")
 
+	checkExplained(t, cutOff, "--fix complete -o json=-", 0, `"verdict": "not found", "pruned": true`)
+
 	_, list := runCommand([]*model.Definition{cutOff}, "bugs", "-q", "--fix", "skip-3")
-	for _, want := range []string{"(not found within the constraint)", "bounds and the constraint find 2 of 3"} {
+	for _, want := range []string{"(searched within the constraint)", "bounds and the constraint find 2 of 3"} {
 		if !strings.Contains(list, want) {
 			t.Errorf("got\n%s\nwant %q", list, want)
 		}
@@ -50,6 +53,18 @@ func TestUnreachableNamesConstraint(t *testing.T) {
 	})
 	checkExplained(t, def, "", 10, "A witness is unreachable within the constraint (exit code 10).")
 	checkExplained(t, def, "-o markdown=-", 10, "| ✗ Five is unreachable within the constraint |")
+}
+
+// Beyond the constraint, the property may well need fairness.
+func TestNeedlessFairnessNamesConstraint(t *testing.T) {
+	def := counting("s", story.About{}, func(_ *model.Config, s *model.Spec[counter]) {
+		s.Actions[0] = s.Actions[0].Fair(model.Weak)
+		s.Constraint = func(s *counter) bool { return s.N <= 2 }
+		waits := func(s *counter) bool { return s.N == 1 || s.N == 4 }
+		served := func(s *counter) bool { return s.N != 4 }
+		s.Properties = append(s.Properties, model.LeadsTo("Served", waits, served))
+	})
+	checkExplained(t, def, "--full", 0, "Served holds within the constraint even without fairness")
 }
 
 // A jump leads to the violation in two steps, but through a state outside the constraint.
@@ -78,7 +93,7 @@ func TestNothingIsFixedWithoutFix(t *testing.T) {
 	}
 	checkExplained(t, without("NotOne", "NotTwo"), "", 0, "✓ s TEST-1 not found;")
 	checkExplained(t, without("NotOne", "NotTwo"), "--fix off", 0, "✓ s TEST-1 not found;")
-	checkExplained(t, without("NotOne"), "", 0, "◐ s TEST-1 partly found;", "TEST-1.2 remains")
+	checkExplained(t, without("NotOne"), "", 0, "◐ s TEST-1 not found, but a part remains;", "TEST-1.2 remains")
 	checkExplained(t, without("NotOne"), "--fix skip-2", 0, "✓ s TEST-1 fixed;")
 }
 

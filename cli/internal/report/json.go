@@ -17,6 +17,7 @@ const jsonVersion = 2
 // knownBugs has the verdicts that the text reports. A bug is listed if it was found, or if mc
 // searched for it: because its ID was given, or because the default checks pass. A bug that remains
 // is "found". If mc switched fixes on to show a bug, searchedWith names them and the given fixes.
+// pruned is true if a bug is not found, but the constraint has cut its search off.
 func WriteJSON(w io.Writer, d *Document, _ Options) error {
 	type bug struct {
 		Spec         string     `json:"spec"`
@@ -24,6 +25,7 @@ func WriteJSON(w io.Writer, d *Document, _ Options) error {
 		Title        string     `json:"title"`
 		Verdict      BugVerdict `json:"verdict"`
 		SearchedWith []string   `json:"searchedWith,omitempty"`
+		Pruned       bool       `json:"pruned,omitempty"`
 	}
 	var bugs []bug
 	for _, a := range d.Answers {
@@ -34,7 +36,7 @@ func WriteJSON(w io.Writer, d *Document, _ Options) error {
 			listed = a.Bugs
 		}
 		for _, b := range listed {
-			entry := bug{Spec: a.Searches[0].Spec, ID: b.ID, Title: b.Title, Verdict: b.Verdict}
+			entry := bug{Spec: a.Searches[0].Spec, ID: b.ID, Title: b.Title, Verdict: b.Verdict, Pruned: b.Pruned}
 			if b.ID == a.ID {
 				entry.SearchedWith = a.SearchedWith
 			}
