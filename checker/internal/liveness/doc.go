@@ -41,7 +41,7 @@
 //   - A state is unexpanded if its edges are unknown, because it is outside the constraint or the
 //     search ended early.
 //   - A view (Spec.View) hides fields of a state. A step that changes only hidden fields is a
-//     self-loop.
+//     self-loop. So is a stuttering step, but only in a machine from Machine.WithStuttering.
 //   - A condition is a weak or strong fairness condition. An edge takes a condition if the
 //     condition contains the edge's label. A condition is enabled in a state if an outgoing edge
 //     takes it.
