@@ -21,6 +21,7 @@ jobs:
         go-version: 1.26.x
         check-latest: true
     - run: mkdir site && go run ./cmd/mc explore --out site/index.html
+    - run: cp LICENSE site/LICENSE.txt && .ci/licenses >site/THIRD-PARTY-LICENSES.txt
     - uses: actions/upload-pages-artifact@v5
       with:
         path: site
