@@ -153,7 +153,40 @@ func TestTickWithSweeper(t *testing.T) {
 	wantReport(t, drive(15*time.Second, 11*time.Second), true, "the system has 0")
 }
 
+// The sweeper's recipe makes no call between expiry and sweep. So it passes a Get that still shows an
+// expired entry, and a second test with whole ticks must find that.
+func TestTickWithStaleGet(t *testing.T) {
+	drive := func(staleFor, tick time.Duration) *fakeT {
+		return driven(t, countdownDefinition, Adapter[*alarm, state]{
+			New: func(testing.TB, state) *alarm { return new(alarm) },
+			Do: Steps{
+				"Renew": func(a *alarm) { *a = alarm{1, time.Now().Add(30*time.Second + staleFor)} },
+				"Tick":  func(*alarm) { time.Sleep(tick + time.Microsecond) },
+			},
+			Read: func(a *alarm) state { return state{M: a.read().N} },
+			View: onlyM,
+		})
+	}
+	wantReport(t, drive(2*time.Second, 11*time.Second), false)
+	wantReport(t, drive(2*time.Second, 10*time.Second), true, "the system has 1")
+	wantReport(t, drive(0, 10*time.Second), false)
+}
+
 // A limiter has one permit for each minute of the clock.
+type limiter struct {
+	isOver  func(now, end time.Time) bool
+	nextEnd func(end time.Time) time.Time
+	end     time.Time // of the current window
+	used    uint8
+}
+
+func (l *limiter) refill() {
+	if l.isOver(time.Now(), l.end) {
+		l.end = l.nextEnd(l.end)
+		l.used = 0
+	}
+}
+
 func TestTickWithTimeOfDay(t *testing.T) {
 	def := definition(func(s *model.Spec[state]) {
 		s.Init = []state{{N: 3}}
@@ -168,27 +201,39 @@ func TestTickWithTimeOfDay(t *testing.T) {
 		}
 	})
 	minute := func() time.Time { return time.Now().Truncate(time.Minute) }
-	for _, isAligned := range []bool{false, true} {
-		got := driven(t, def, Adapter[*time.Time, state]{
-			New: func(testing.TB, state) *time.Time {
-				if isAligned {
-					time.Sleep(time.Until(minute().Add(time.Minute)))
-				}
-				return new(time.Time)
-			},
-			Do: Steps{
-				"Take": func(used *time.Time) { *used = minute() },
-				"Tick": func(*time.Time) { time.Sleep(20*time.Second + time.Microsecond) },
-			},
-			Read: func(used *time.Time) (s state) {
-				if used.Equal(minute()) {
-					s.M = 1
-				}
-				return s
-			},
-			View: onlyM,
+	byClock := func(time.Time) time.Time { return minute().Add(time.Minute) }
+	byOwnStart := func(end time.Time) time.Time { return end.Add(time.Minute) }
+	notBefore := func(now, end time.Time) bool { return !now.Before(end) }
+	const roundTime, recipe = time.Minute, time.Minute + time.Microsecond
+	for name, c := range map[string]struct {
+		limiter limiter
+		begin   time.Duration // when New returns, counted from the start of a minute
+		fails   bool
+	}{
+		"at an odd time":             {limiter{isOver: notBefore, nextEnd: byClock}, 30 * time.Second, true},
+		"with the recipe":            {limiter{isOver: notBefore, nextEnd: byClock}, recipe, false},
+		"After, at a round time":     {limiter{isOver: time.Time.After, nextEnd: byClock}, roundTime, true},
+		"After, with the recipe":     {limiter{isOver: time.Time.After, nextEnd: byClock}, recipe, false},
+		"counted from its own start": {limiter{isOver: notBefore, nextEnd: byOwnStart}, recipe, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := driven(t, def, Adapter[*limiter, state]{
+				New: func(testing.TB, state) *limiter {
+					time.Sleep(time.Until(minute().Add(time.Minute + 20*time.Second)))
+					l := c.limiter
+					l.end = l.nextEnd(time.Now())
+					time.Sleep(time.Until(minute().Add(c.begin)))
+					return &l
+				},
+				Do: Steps{
+					"Take": func(l *limiter) { l.refill(); l.used = 1 },
+					"Tick": func(*limiter) { time.Sleep(20*time.Second + time.Microsecond) },
+				},
+				Read: func(l *limiter) state { l.refill(); return state{M: l.used} },
+				View: onlyM,
+			})
+			wantReport(t, got, c.fails)
 		})
-		wantReport(t, got, !isAligned)
 	}
 }
 
