@@ -1,6 +1,8 @@
 package spec
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"mc/internal/test/testenv"
@@ -12,7 +14,17 @@ import (
 func TestSpecs(t *testing.T) {
 	for _, def := range testenv.Sample(3, All) {
 		if def.Bugs == nil || !testenv.Short() {
-			t.Run(def.Name, func(t *testing.T) { modeltest.Vet(t, def) })
+			t.Run(def.Name, func(t *testing.T) { modeltest.Vet(noForcedSuccess{t}, def) })
 		}
+	}
+}
+
+// noForcedSuccess fails the test at the hint that fairness may hide a livelock, which Vet only logs.
+type noForcedSuccess struct{ *testing.T }
+
+func (t noForcedSuccess) Log(args ...any) {
+	t.T.Log(args...)
+	if strings.Contains(fmt.Sprint(args...), "because fairness ignores") {
+		t.Fail()
 	}
 }
