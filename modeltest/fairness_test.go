@@ -34,13 +34,17 @@ func TestFairnessAdvice(t *testing.T) {
 			"advice": right, "FairEach": hidesBug, "weak": falseAlarm, "fair loss": falseAlarm,
 		}},
 		{"two actions", twoActions, styles{
-			"advice": right, "fair success": hidesBug, "no parity": hidesBug, "no Per": falseAlarm,
+			"advice": right, "fair success": hidesBug, "success stays fair": hidesBug, "no parity": hidesBug,
+			"no Per": falseAlarm,
 		}},
 		{"a fault during a wait", faultDuringWait, styles{
 			"advice": right, "fair fault": hidesBug, "fair fault as a parameter": hidesBug,
 		}},
 		{"a timeout during a wait", timeoutDuringWait, styles{
 			"advice": right, "unfair timeout": falseAlarm,
+		}},
+		{"faults that cease", faultsCease, styles{
+			"advice": right, "endless breaks": falseAlarm, "endless early timeouts": falseAlarm,
 		}},
 		{"a busy receiver", busyReceiver, styles{
 			"advice": right, "in the guard": hidesBug, "message stays": hidesBug,
@@ -83,6 +87,7 @@ type world struct {
 	Net   packets
 
 	Served, Replied bool  // for a call that waits
+	IsWarm          bool  // the server has had its first request
 	Busy, Asleep    bool  // the receiver
 	Kept            bool  // the receiver remembers a message for later
 	Duplicated      bool  // the network has made its one duplicate
@@ -195,6 +200,9 @@ func twoActions(style string, isFixed bool) *model.Spec[world] {
 	switch style {
 	case "fair success":
 		spec.Fairness = turns(model.Weak, "client", "Succeed")
+	case "success stays fair":
+		spec.Actions[0] = spec.Actions[0].FairEach(model.Weak)
+		spec.Fairness = turns(model.Weak, "client", "Succeed", "Fail")
 	case "no Per":
 		spec.Fairness = turns(model.Weak, "", "Succeed", "Fail")
 	default:
@@ -248,6 +256,31 @@ func timeoutDuringWait(style string, isFixed bool) *model.Spec[world] {
 		timeout = timeout.Fair(model.Weak)
 	}
 	return mustEnd(serve(false), model.Act("Succeed", hasReply, succeed).Fair(model.Weak), timeout)
+}
+
+// faultsCease has the same bug and the same fix, but the client retries until it succeeds. The
+// server forgets only its first reply.
+func faultsCease(style string, isFixed bool) *model.Spec[world] {
+	hasFaultLeft := func(s *world) bool { return firstIsOpen(s) && s.Calls[0].Failures < 2 }
+	tryAgain := func(s *world) {
+		s.Served = false
+		s.Replied = false
+	}
+	countFault := func(s *world) { s.Calls[0].Failures++; tryAgain(s) }
+	fault := func(name string, isLimited bool) model.Action[world] {
+		if isLimited {
+			return model.Act(name, hasFaultLeft, countFault)
+		}
+		return model.Act(name, firstIsOpen, tryAgain)
+	}
+	serveOnce := func(s *world) { s.Served = true; s.Replied = s.IsWarm; s.IsWarm = true }
+	return mustEnd(
+		model.Act("Serve", func(s *world) bool { return !s.Served }, serveOnce).Fair(model.Weak),
+		model.Act("Succeed", hasReply, succeed).Fair(model.Weak),
+		model.Act("Timeout", func(s *world) bool { return s.Served && !s.Replied }, tryAgain).
+			Fair(model.Weak).When(isFixed),
+		fault("Break", style != "endless breaks"),
+		fault("EarlyTimeout", style != "endless early timeouts").When(isFixed))
 }
 
 // In busyReceiver, the bug is that the receiver may be busy whenever a copy arrives, and discards it.

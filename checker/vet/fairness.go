@@ -11,8 +11,8 @@ import (
 
 const (
 	forcedSuccessHint = "%s holds only because fairness ignores steps that change nothing. " +
-		"%s can be such a step, so %s forces a different one. " +
-		"If that step is a failed try, let it flip a boolean field, and check again. " +
+		"%s can be such a step, so %s forces a step that changes the state. " +
+		"If %[2]s is a failed try, let it flip a boolean field, and check again. " +
 		"See docs/specs.md#fairness."
 	undecidedHint = "cannot tell whether %s holds only because fairness ignores steps that change nothing; " +
 		"that search is incomplete: %s"

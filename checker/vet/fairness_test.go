@@ -65,8 +65,8 @@ func wantHint(t *testing.T, build func(*model.Config) *model.Spec[retry], want s
 
 func TestForcedSuccess(t *testing.T) {
 	const hint = "Ends holds only because fairness ignores steps that change nothing. " +
-		"Try(ok=false) can be such a step, so WF(Try) forces a different one. " +
-		"If that step is a failed try, let it flip a boolean field"
+		"Try(ok=false) can be such a step, so WF(Try) forces a step that changes the state. " +
+		"If Try(ok=false) is a failed try, let it flip a boolean field"
 	for _, c := range []struct {
 		name     string
 		fail     func(*retry)
