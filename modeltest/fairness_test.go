@@ -39,6 +39,7 @@ func TestFairnessAdvice(t *testing.T) {
 		}},
 		{"a fault during a wait", faultDuringWait, styles{
 			"advice": right, "fair fault": hidesBug, "fair fault as a parameter": hidesBug,
+			"a fair step notices the fault": right,
 		}},
 		{"a timeout during a wait", timeoutDuringWait, styles{
 			"advice": right, "unfair timeout": falseAlarm,
@@ -87,6 +88,7 @@ type world struct {
 	Net   packets
 
 	Served, Replied bool  // for a call that waits
+	Broken          bool  // the connection
 	IsWarm          bool  // the server has had its first request
 	Busy, Asleep    bool  // the receiver
 	Kept            bool  // the receiver remembers a message for later
@@ -236,6 +238,14 @@ func faultDuringWait(style string, isFixed bool) *model.Spec[world] {
 	if style == "fair fault as a parameter" {
 		mayReturn := func(s *world, ok bool) bool { return hasReply(s) || firstIsOpen(s) && !ok }
 		return mustEnd(serve(isFixed), model.Act1("Return", results, mayReturn, endWait).Fair(model.Weak))
+	}
+	if style == "a fair step notices the fault" {
+		return mustEnd(serve(isFixed),
+			model.Act("Succeed", func(s *world) bool { return hasReply(s) && !s.Broken }, succeed).Fair(model.Weak),
+			model.Act("Break", firstIsOpen, func(s *world) { s.Broken = true }),
+			model.Act("Notice",
+				func(s *world) bool { return s.Broken },
+				func(s *world) { s.Broken = false; fail(s) }).Fair(model.Weak))
 	}
 	mayFail := hasReply
 	if style == "fair fault" {
