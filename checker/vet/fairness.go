@@ -23,7 +23,10 @@ const (
 //
 // As in TLA+, they normally do not count. So if a failed try changes nothing, fairness forces the try
 // to succeed, and an endless retry passes. But a spec may also rely on that rule on purpose.
-func (v *vetting) hintAtForcedSuccess(m *machine.Machine, s *result.Search) {
+//
+// If a spec keeps data outside its state, an assertion may first fail in the search for the hints.
+// hintAtForcedSuccess then adds no hint, and returns that failure. Otherwise it returns nil.
+func (v *vetting) hintAtForcedSuccess(m *machine.Machine, s *result.Search) (assertion *result.Result) {
 	var holding []int
 	for _, r := range s.Results {
 		mayNeedFairness := r.Kind.Temporal() && r.Kind != machine.AlwaysPossible
@@ -32,14 +35,17 @@ func (v *vetting) hintAtForcedSuccess(m *machine.Machine, s *result.Search) {
 		}
 	}
 	if holding == nil {
-		return
+		return nil
 	}
 	limits := v.limits
 	limits.Detail = checker.BehavioursOnly
 	limits.StopAt = checker.StopNever
 	again := v.search(m.WithStuttering(), holding, limits)
 	if again == nil {
-		return
+		return nil
+	}
+	if r := again.Result(machine.Assertions); r != nil {
+		return r
 	}
 	for _, r := range again.Results {
 		if r.Verdict == result.Holds {
@@ -52,6 +58,7 @@ func (v *vetting) hintAtForcedSuccess(m *machine.Machine, s *result.Search) {
 			v.hinted[r.Property] = true // other scenarios would repeat the hint
 		}
 	}
+	return nil
 }
 
 // hint adds a hint that names the settings of m.

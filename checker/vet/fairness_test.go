@@ -124,6 +124,29 @@ func TestForcedSuccessWithFix(t *testing.T) {
 	}
 }
 
+// This spec keeps a counter outside its state by mistake, so its assertion can first fail in any of
+// vet's searches. In the search for the hint, that gives a counterexample without a loop.
+func TestAssertionFailsInLaterSearch(t *testing.T) {
+	const steps = 30
+	for limit := steps; limit <= 3*steps; limit += 10 {
+		def := model.Define("captured", "", func(*model.Config) *model.Spec[retry] {
+			sent := 0
+			send := func(s *retry) {
+				s.Tries++
+				s.Done = s.Tries == steps
+				sent++
+				model.Assert(sent < limit, "few messages")
+			}
+			return retrySpec(model.Act("Send", func(s *retry) bool { return !s.Done }, send).Fair(model.Weak))
+		})
+		r := Spec(t.Context(), def, checker.Options{Workers: 1})
+		namesAssertion := len(r.Incomplete) == 1 && strings.Contains(r.Incomplete[0], "few messages")
+		if !namesAssertion || r.Diagnostics != nil {
+			t.Errorf("limit %d: got %+v, want only that the assertion leaves vet incomplete", limit, r)
+		}
+	}
+}
+
 // Package checker compares the verdicts of Machine.WithStuttering with a naive checker. This test
 // shows that each verdict that differs gets its hint, with or without a view.
 func TestForcedSuccessInRandomMachines(t *testing.T) {
