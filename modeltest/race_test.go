@@ -408,3 +408,69 @@ func TestStaleTimerInWalk(t *testing.T) {
 	a.Budget.States = 1
 	wantReport(t, driven(t, def, a), true, "after a wait")
 }
+
+// An early Flush does the timer's work itself, so only the steps Fire and Flush explain its outcome.
+// That must not count as a test of a Flush after the timer has fired, which is broken here.
+func TestOvertakenCallIsNotCovered(t *testing.T) {
+	const pending, fired, flushed = 0, 1, 2
+	flush := model.Act("Flush",
+		func(s *state) bool { return s.N != flushed },
+		func(s *state) {
+			if s.N == fired {
+				s.N = flushed
+			}
+		})
+	type buffer struct {
+		deadline  time.Time
+		isFlushed bool
+	}
+	hasFired := func(b *buffer) bool { return time.Until(b.deadline) <= 0 }
+	a := Adapter[*buffer, state]{
+		New:      func(testing.TB, state) *buffer { return &buffer{deadline: time.Now().Add(time.Second)} },
+		Do:       Steps{"Flush": func(b *buffer) { b.isFlushed = !hasFired(b) }},
+		Internal: []string{"Fire"},
+		Read: func(b *buffer) state {
+			switch {
+			case b.isFlushed:
+				return state{N: flushed}
+			case hasFired(b):
+				return state{N: fired}
+			}
+			return state{N: pending}
+		},
+		Budget: Budget{Walks: -1},
+	}
+	def := withActions(flush, move("Fire", pending, fired))
+	wantReport(t, driven(t, def, a), true, "N: the system has 1")
+}
+
+// The test waits once for each of two timers, and the second timer leads to a wrong state. The report
+// must give the whole time since the call.
+func TestReportAddsUpWaits(t *testing.T) {
+	const first, second = 20 * time.Second, 30 * time.Second
+	def := withActions(move("Start", 0, 1), move("Warn", 1, 2).Fair(model.Weak), move("Expire", 2, 3).Fair(model.Weak))
+	a := Adapter[*time.Time, state]{
+		New:      func(testing.TB, state) *time.Time { return new(time.Time) },
+		Do:       Steps{"Start": func(started *time.Time) { *started = time.Now() }},
+		Internal: []string{"Warn", "Expire"},
+		Read: func(started *time.Time) state {
+			switch {
+			case started.IsZero():
+				return state{N: 0}
+			case time.Since(*started) < first:
+				return state{N: 1}
+			case time.Since(*started) < second:
+				return state{N: 2}
+			}
+			return state{N: 9}
+		},
+	}
+	text := driven(t, def, a).text.String()
+	match := regexp.MustCompile(`then the test waits for (\S+)`).FindStringSubmatch(text)
+	if match == nil {
+		t.Fatalf("got\n%s\nwant a wait", text)
+	}
+	if got, _ := time.ParseDuration(match[1]); got < second {
+		t.Errorf("got a wait of %s, want at least %v", match[1], second)
+	}
+}
