@@ -1,12 +1,15 @@
 package modeltest
 
-// This file tests the advice in the section "Fairness" of docs/specs.md. Each function builds a
+// This file tests the advice on fairness and assumptions in docs/specs.md. Each function builds a
 // buggy or a correct system, in several styles. The style "advice" follows the page. The others are
 // the trap, or omit one condition of the advice.
 
 import (
+	"strings"
 	"testing"
 
+	"mc/checker"
+	"mc/checker/vet"
 	"mc/model"
 	"mc/model/result"
 )
@@ -60,6 +63,18 @@ func TestFairnessAdvice(t *testing.T) {
 			"advice": right, "no countdown": hidesBug, "countdown of 1": hidesBug, "shared tick": hidesBug,
 			"fixed by durations": falseAlarm,
 		}},
+		{"a slow transfer", slowTransfer, styles{
+			"advice": right, "early timeouts are faults": hidesBug,
+		}},
+		{"an idle visit", idleVisit, styles{
+			"advice": right, "hint is ignored": hidesBug,
+		}},
+		{"a failed restart", failedRestart, styles{
+			"advice": right, "stays up in the end": hidesBug,
+		}},
+		{"a starved client", starvedClient, styles{
+			"advice": right, "finer parameter": hidesBug,
+		}},
 	} {
 		for style, want := range c.styles {
 			t.Run(c.name+", "+style, func(t *testing.T) {
@@ -95,6 +110,12 @@ type world struct {
 	Duplicated      bool  // the network has made its one duplicate
 	Paid            uint8 // how often the receiver has acted
 	Idle, Retry     uint8 // countdowns
+
+	Chunks     uint8   // of a transfer, so far
+	Visited    [2]bool // a controller's objects
+	Down       bool    // the server has crashed
+	Locked     bool    // the server's lock file exists
+	LastServed uint8   // a client
 }
 
 type (
@@ -133,6 +154,8 @@ func network(s *world) *packets     { return &s.Net }
 func firstIsDone(s *world) bool     { return s.Calls[0].Done }
 func firstIsOpen(s *world) bool     { return !s.Calls[0].Done }
 func isOpen(s *world, i uint8) bool { return !s.Calls[i].Done }
+
+func hasFaultLeft(s *world) bool { return firstIsOpen(s) && s.Calls[0].Failures < 2 }
 
 // mustEnd returns a spec in which the first call must end.
 func mustEnd(actions ...model.Action[world]) *model.Spec[world] {
@@ -271,7 +294,6 @@ func timeoutDuringWait(style string, isFixed bool) *model.Spec[world] {
 // faultsCease has the same bug and the same fix, but the client retries until it succeeds. The
 // server forgets only its first reply.
 func faultsCease(style string, isFixed bool) *model.Spec[world] {
-	hasFaultLeft := func(s *world) bool { return firstIsOpen(s) && s.Calls[0].Failures < 2 }
 	tryAgain := func(s *world) {
 		s.Served = false
 		s.Replied = false
@@ -390,5 +412,122 @@ func restartedTimer(style string, isFixed bool) *model.Spec[world] {
 		model.Do("Timeout", func(s *world) { s.Calls[0].Done = true }).Fair(model.Weak).When(idle == 0),
 		model.ActOn("Reject", network, nil, reject).FairEach(model.Weak))
 	spec.Init[0] = world{Idle: idle, Retry: retry, Net: model.BagOf[[2]packet](packet{})}
+	return spec
+}
+
+// In slowTransfer, a snapshot of two chunks may take longer than the timeout on every try. The bug is
+// that a retry begins with the first chunk again. The fix resumes the transfer.
+func slowTransfer(style string, isFixed bool) *model.Spec[world] {
+	transfer := func(s *world) {
+		s.Chunks++
+		s.Calls[0].Done = s.Chunks == 2
+	}
+	retry := func(s *world) {
+		if !isFixed {
+			s.Chunks = 0
+		}
+	}
+	timeout := model.Act("Timeout", firstIsOpen, retry)
+	if style == "early timeouts are faults" {
+		timeout = model.Act("Timeout", hasFaultLeft, func(s *world) { s.Calls[0].Failures++; retry(s) })
+	}
+	return mustEnd(
+		model.Act("Transfer", firstIsOpen, transfer).Fair(model.Weak),
+		model.Act("Break", hasFaultLeft, func(s *world) { s.Calls[0].Failures++; s.Chunks = 0 }),
+		timeout.Fair(model.Weak))
+}
+
+// In idleVisit, a controller visits two objects, and then publishes them. The bug is that it retries
+// that without a limit. TestHintAfterIdleVisit shows how vet leads to the style "advice".
+func idleVisit(style string, isFixed bool) *model.Spec[world] {
+	policy := retryPolicy{givesUp: isFixed, flips: style == "advice"}
+	visit := model.Act1("Visit", model.Below[uint8]("object", 2),
+		func(s *world, i uint8) bool { return style != "no idle visits" || !s.Visited[i] },
+		func(s *world, i uint8) { s.Visited[i] = true })
+	publish := model.Act1("Publish", results,
+		func(s *world, _ bool) bool { return s.Visited[0] && s.Visited[1] && firstIsOpen(s) },
+		func(s *world, ok bool) { policy.try(&s.Calls[0], ok) })
+	return mustEnd(visit.Fair(model.Weak), publish.Fair(model.Weak))
+}
+
+// The hint at first names the idle visit, with or without the bug. Only a guard against idle visits
+// tells the two systems apart.
+func TestHintAfterIdleVisit(t *testing.T) {
+	for _, c := range []struct {
+		style   string
+		isFixed bool
+		want    string // the action in the hint, or "" for no hint
+	}{
+		{"hint is ignored", false, "Visit"},
+		{"hint is ignored", true, "Visit"},
+		{"no idle visits", false, "Publish"},
+		{"no idle visits", true, ""},
+	} {
+		def := model.Define("advice", "", func(*model.Config) *model.Spec[world] {
+			spec := idleVisit(c.style, c.isFixed)
+			spec.Properties = append(spec.Properties, model.Reachable("Done", firstIsDone))
+			return spec
+		})
+		got := vet.Spec(t.Context(), def, checker.Options{}).Diagnostics
+		isWanted := len(got) == 1 && strings.Contains(got[0].Text, "WF("+c.want+") forces")
+		if c.want == "" {
+			isWanted = got == nil
+		}
+		if !isWanted {
+			t.Errorf("%s, fixed %v: got %+v, want a hint on %q", c.style, c.isFixed, got, c.want)
+		}
+	}
+}
+
+// In failedRestart, the bug is that a crash during a write leaves a lock file, which keeps the server
+// from starting. The fix removes that file.
+func failedRestart(style string, isFixed bool) *model.Spec[world] {
+	isUp := func(s *world) bool { return !s.Down }
+	start := func(s *world) {
+		if s.Locked && !isFixed {
+			s.Calls[0].Parity = !s.Calls[0].Parity
+			return
+		}
+		s.Locked = false
+		s.Down = false
+	}
+	crash := func(s *world) {
+		s.Down = true
+		if style == "advice" {
+			s.Calls[0].Failures++
+		}
+	}
+	spec := mustEnd(
+		model.Act("Lock", isUp, func(s *world) { s.Locked = true }).Fair(model.Weak),
+		model.Act("Write", func(s *world) bool { return isUp(s) && s.Locked }, succeed).Fair(model.Weak),
+		model.Act("Start", func(s *world) bool { return s.Down }, start).Fair(model.Weak),
+		model.Act("Crash", hasFaultLeft, crash))
+	if style == "stays up in the end" {
+		assumption := model.Now(isUp).Always().Eventually()
+		spec.Properties[0] = model.Temporal("Ends", assumption.Implies(model.Now(firstIsDone).Eventually()))
+	}
+	return spec
+}
+
+// In starvedClient, the bug is that the server picks any waiting request, so the second client can
+// starve the first. With the fix, the clients take turns.
+func starvedClient(style string, isFixed bool) *model.Spec[world] {
+	mayPick := func(s *world, client uint8, p packet) bool {
+		isOthersTurn := isFixed && s.Net.Len() == 2 && s.LastServed == client
+		return p.Number == client && !isOthersTurn
+	}
+	receive := func(s *world, client uint8, p packet) {
+		s.Net.Remove(p)
+		s.LastServed = client
+		s.Calls[client].Done = true
+	}
+	ask := func(s *world, client uint8) { s.Net.Include(packet{client}) }
+	spec := mustEnd(
+		model.Act1("Ask", clients, nil, ask).FairEach(model.Weak),
+		model.ActOn2("Receive", clients, func(s *world, _ uint8) *packets { return &s.Net }, mayPick, receive))
+	spec.Fairness = turns(model.Weak, "", "Receive")
+	if style == "finer parameter" {
+		spec.Fairness = turns(model.Weak, "client", "Receive")
+	}
 	return spec
 }
