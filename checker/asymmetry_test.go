@@ -151,6 +151,32 @@ func TestSmallSearchReplays(t *testing.T) {
 	}
 }
 
+// TestLargeLastLevel checks that a search with few expanded states is not replayed if it has stored many.
+func TestLargeLastLevel(t *testing.T) {
+	m := machineOf(t, model.Define("team", "", func(*model.Config) *model.Spec[team] {
+		begin := model.Act1("Begin", model.Between[uint8]("epoch", 10, 200),
+			func(s *team, _ uint8) bool { return s.Epoch == 0 },
+			func(s *team, epoch uint8) { s.Epoch = epoch })
+		write := model.Act1("Write", model.Between[uint8]("log", 1, 200),
+			func(s *team, _ uint8) bool { return s.Epoch > 0 && s.Log == 0 },
+			func(s *team, log uint8) { s.Log = log })
+		return &model.Spec[team]{
+			Init:       []team{{}},
+			Actions:    []model.Action[team]{begin, write},
+			Properties: []model.Property[team]{model.Reachable("Writes", func(s *team) bool { return s.Log > 0 })},
+			Symmetry:   teamSymmetry(2),
+		}
+	}), model.Selection{})
+	for _, o := range []Options{{}, {Checkpoint: t.TempDir() + "/saved", MaxMemory: 200 << 10}} {
+		o.Symmetry = true
+		o.Detail = VerdictsOnly
+		o.MaxDepth = 3
+		if r := mustCheck(t.Context(), m, o).Result("Writes"); r.Verdict != result.Reachable || !r.AssumesSymmetry {
+			t.Errorf("checkpoint %q: got %+v, want it to be reachable, assuming symmetry", o.Checkpoint, r)
+		}
+	}
+}
+
 // TestNoSymmetryToAssume checks the option Symmetry on a spec without a symmetric set.
 func TestNoSymmetryToAssume(t *testing.T) {
 	begins := model.Reachable("Begins", func(s *team) bool { return s.Epoch > 0 })
